@@ -21,6 +21,7 @@ import java.util.List;
  * 3   groups whose members change
  * 4   nodes that join and leave, log replicas, nodes with some roles only, shards that end while
  *     their stream goes on
+ * 5   snapshots as files of the store, racks, placement by space and load
  * </pre>
  */
 public final class FeatureLevel {
@@ -31,8 +32,10 @@ public final class FeatureLevel {
 
     public static final int NODES_JOIN = 4;
 
+    public static final int SNAPSHOT_FILES = 5;
+
     /** The highest level that this version knows. */
-    public static final int HIGHEST = NODES_JOIN;
+    public static final int HIGHEST = SNAPSHOT_FILES;
 
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(
