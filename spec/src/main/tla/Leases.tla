@@ -56,7 +56,7 @@ VARIABLES
     \* ---- leaders
     leads,         \* the ballot in which a node leads, or NONE
     ledBy,         \* by ballot: the run of its owner that leads or led in it; 0 where none did
-    ceded,         \* ballots whose leader has said that it left its office
+    ceded,         \* ballots whose leader has said that it leads no more
     grantOf,       \* Progress.grantIncarnation, by leader and follower
     withdrawnBy,   \* Progress.withdrawnIncarnation, by leader and follower
     \* ---- followers

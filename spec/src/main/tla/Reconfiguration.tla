@@ -13,8 +13,8 @@
 (* Who is removed is told.  It forgets its log, and whom it has granted a  *)
 (* lease, but neither what it has promised nor the LSN of the              *)
 (* configuration that removed it.  It votes again when it has a snapshot   *)
-(* that reaches so far: with a shorter log it could help another one into  *)
-(* office that has not heard of the change.  Who never had a replica comes *)
+(* that reaches so far: with a shorter log it could help another one to    *)
+(* lead that has not heard of the change.  Who never had a replica comes   *)
 (* in the same way, with any snapshot.  A node that does not hear of its   *)
 (* removal goes on with what it knows, and may campaign.                   *)
 (*                                                                         *)
@@ -101,9 +101,9 @@ VARIABLES
     chosen     \* the longest log that any leader has committed
 
 replica == <<run, votes, joins, needed, log>>
-office == <<leads, committed, holds>>
+leadership == <<leads, committed, holds>>
 phases == <<prepared, promises, proposed, accepted, granted>>
-vars == <<replica, promised, countedIn, office, phases, confirmed, admits, chosen>>
+vars == <<replica, promised, countedIn, leadership, phases, confirmed, admits, chosen>>
 
 Init ==
     /\ run = [r \in Replica |-> 1]
@@ -128,7 +128,7 @@ Init ==
 (***************************************************************************)
 (* The end of a replica.                                                   *)
 (***************************************************************************)
-LeaveOffice(r) ==
+EndLeadership(r) ==
     /\ leads' = [leads EXCEPT ![r] = NONE]
     /\ committed' = [committed EXCEPT ![r] = 0]
     /\ holds' = [holds EXCEPT ![r] = {}]
@@ -143,7 +143,7 @@ LoseDisk(r) ==
     /\ needed' = [needed EXCEPT ![r] = 0]
     /\ promised' = [promised EXCEPT ![r] = NONE]
     /\ log' = [log EXCEPT ![r] = <<>>]
-    /\ LeaveOffice(r)
+    /\ EndLeadership(r)
     /\ granted' = [granted EXCEPT ![r] = [b \in Ballot |-> 0]]
     /\ UNCHANGED <<countedIn, prepared, promises, proposed, accepted, confirmed, admits, chosen>>
 
@@ -174,7 +174,7 @@ Forget(r) ==
     /\ promised' = [promised EXCEPT ![r] = KeptPromise(r)]
     /\ log' = [log EXCEPT ![r] = <<>>]
     /\ countedIn' = [countedIn EXCEPT ![r] = NONE]
-    /\ LeaveOffice(r)
+    /\ EndLeadership(r)
     /\ UNCHANGED <<run, phases, confirmed, admits, chosen>>
 
 (***************************************************************************)
@@ -226,7 +226,7 @@ Withdrawn(r) ==
 (***************************************************************************)
 Promise(r, b) ==
     /\ promised' = [promised EXCEPT ![r] = b]
-    /\ LeaveOffice(r)
+    /\ EndLeadership(r)
 
 CountOut(r) ==
     /\ countedIn' = [countedIn EXCEPT ![r] = NONE]
@@ -300,7 +300,7 @@ Lead(c) ==
 BallotStart(b) == CHOOSE lsn \in 1..Len(proposed[b]) :
     proposed[b][lsn].ballot = b /\ \A i \in 1..(lsn - 1) : proposed[b][i].ballot # b
 
-(* A leader may know that from before it took office.                                            *)
+(* A leader may know that from before it began to lead.                                          *)
 LastChangeIsCommitted(l) == IsPrefix(Prefix(log[l], ConfigurationLsn(log[l])), chosen)
 
 (* From one set to that and its successors, and from there to these.                             *)
@@ -339,7 +339,7 @@ OnAccept(r, b) ==
                     IF Leasing THEN [Withdrawn(r) EXCEPT ![r][b] = Max(granted[r][b], lsn)]
                     ELSE granted
     /\ countedIn' = IF Leasing THEN [countedIn EXCEPT ![r] = b] ELSE countedIn
-    /\ IF b > promised[r] THEN Promise(r, b) ELSE UNCHANGED <<promised, office>>
+    /\ IF b > promised[r] THEN Promise(r, b) ELSE UNCHANGED <<promised, leadership>>
     /\ UNCHANGED <<run, votes, joins, needed, prepared, promises, proposed, confirmed, admits,
                    chosen>>
 
@@ -372,7 +372,7 @@ Confirm(r, b, c) ==
     /\ votes[r]
     /\ promised[r] = b
     /\ confirmed' = confirmed \cup {<<r, b, c>>}
-    /\ UNCHANGED <<replica, promised, countedIn, office, phases, admits, chosen>>
+    /\ UNCHANGED <<replica, promised, countedIn, leadership, phases, admits, chosen>>
 
 HaveConfirmed(l, c) == {l} \cup {r \in Replica : <<r, leads[l], c>> \in confirmed}
 MayAdmit(l, c) == Members(log[l]) \ {c} \subseteq HaveConfirmed(l, c)
@@ -384,7 +384,7 @@ Admit(l, c) ==
     /\ MayAdmit(l, c)
     /\ admits' = admits \cup {<<leads[l], c, run[c], Len(log[l])>>}
     /\ confirmed' = {answer \in confirmed : answer[2] # leads[l] \/ answer[3] # c}
-    /\ UNCHANGED <<replica, promised, countedIn, office, phases, chosen>>
+    /\ UNCHANGED <<replica, promised, countedIn, leadership, phases, chosen>>
 
 IsMadeWholeBy(c, b, lsn) ==
     IF joins[c] THEN lsn >= needed[c]
@@ -405,7 +405,7 @@ OnSnapshotInstalled(c, b) ==
     /\ joins' = [joins EXCEPT ![c] = FALSE]
     /\ needed' = [needed EXCEPT ![c] = 0]
     /\ confirmed' = {answer \in confirmed : answer[3] # c}
-    /\ UNCHANGED <<run, countedIn, office, prepared, promises, proposed, granted, admits, chosen>>
+    /\ UNCHANGED <<run, countedIn, leadership, prepared, promises, proposed, granted, admits, chosen>>
 
 Next ==
     \/ \E r \in Replica : LoseDisk(r) \/ Forget(r)

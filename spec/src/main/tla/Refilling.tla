@@ -64,9 +64,9 @@ VARIABLES
     chosen     \* the longest log that any leader has committed
 
 member == <<run, votes, promised, disk, log>>
-office == <<leads, committed, holds>>
+leadership == <<leads, committed, holds>>
 phases == <<prepared, promises, proposed, accepted>>
-vars == <<member, office, phases, confirmed, admits, chosen>>
+vars == <<member, leadership, phases, confirmed, admits, chosen>>
 
 Init ==
     /\ run = [r \in Replica |-> 1]
@@ -88,7 +88,7 @@ Init ==
 (***************************************************************************)
 (* The end of a run.                                                       *)
 (***************************************************************************)
-LeaveOffice(r) ==
+EndLeadership(r) ==
     /\ leads' = [leads EXCEPT ![r] = NONE]
     /\ committed' = [committed EXCEPT ![r] = 0]
     /\ holds' = [holds EXCEPT ![r] = {}]
@@ -96,7 +96,7 @@ LeaveOffice(r) ==
 NextRun(r) ==
     /\ run[r] < MaxRun
     /\ run' = [run EXCEPT ![r] = @ + 1]
-    /\ LeaveOffice(r)
+    /\ EndLeadership(r)
 
 VotesWithoutItsLog == FALSE
 
@@ -129,7 +129,7 @@ BoundByLease(r, candidate) == \E l \in Replica \ {candidate} : r \in holds[l]
 
 Promise(r, b) ==
     /\ promised' = [promised EXCEPT ![r] = b]
-    /\ LeaveOffice(r)
+    /\ EndLeadership(r)
 
 (* The Prepare leaves at once.  The candidate's own promise follows when it is on disk, or never *)
 (* gets there, which makes a difference where the candidate restarts.                            *)
@@ -198,7 +198,7 @@ Propose(l) ==
         /\ log' = [log EXCEPT ![l] = own]
         /\ proposed' = [proposed EXCEPT ![b] = own]
         /\ accepted' = [accepted EXCEPT ![l][b] = Len(own)]
-        /\ UNCHANGED <<run, votes, promised, disk, office, prepared, promises, confirmed, admits,
+        /\ UNCHANGED <<run, votes, promised, disk, leadership, prepared, promises, confirmed, admits,
                        chosen>>
 
 OnAccept(r, b) ==
@@ -207,7 +207,7 @@ OnAccept(r, b) ==
     /\ b >= promised[r]
     /\ proposed[b] # <<>>
     /\ b > promised[r] \/ log[r] # proposed[b]
-    /\ IF b > promised[r] THEN Promise(r, b) ELSE UNCHANGED <<promised, office>>
+    /\ IF b > promised[r] THEN Promise(r, b) ELSE UNCHANGED <<promised, leadership>>
     /\ disk' = [disk EXCEPT ![r] = b]
     /\ log' = [log EXCEPT ![r] = proposed[b]]
     /\ accepted' = [accepted EXCEPT ![r][b] = Len(proposed[b])]
@@ -242,7 +242,7 @@ Confirm(r, b, c) ==
     /\ promised[r] = b
     /\ proposed[b] # <<>>
     /\ \E asking \in RunsAsking(c) : confirmed' = confirmed \cup {<<r, b, c, asking>>}
-    /\ UNCHANGED <<member, office, phases, admits, chosen>>
+    /\ UNCHANGED <<member, leadership, phases, admits, chosen>>
 
 HaveConfirmed(l, c) == {l} \cup {r \in Replica : <<r, leads[l], c, run[c]>> \in confirmed}
 
@@ -257,7 +257,7 @@ Admit(l, c) ==
     /\ \A sent \in admits : <<sent[1], sent[2], sent[3]>> # <<leads[l], c, run[c]>>
     /\ MayAdmit(l, c)
     /\ admits' = admits \cup {<<leads[l], c, run[c], EndOfRefilling(l)>>}
-    /\ UNCHANGED <<member, office, phases, confirmed, chosen>>
+    /\ UNCHANGED <<member, leadership, phases, confirmed, chosen>>
 
 IsForThisRun(c, asked) == asked = run[c]
 
@@ -276,7 +276,7 @@ OnRefilled(c, b, asked, needed, lsn) ==
     /\ disk' = [disk EXCEPT ![c] = b]
     /\ log' = [log EXCEPT ![c] = Prefix(proposed[b], lsn)]
     /\ accepted' = [accepted EXCEPT ![c][b] = Max(@, lsn)]
-    /\ UNCHANGED <<run, office, prepared, promises, proposed, confirmed, admits, chosen>>
+    /\ UNCHANGED <<run, leadership, prepared, promises, proposed, confirmed, admits, chosen>>
 
 (***************************************************************************)
 (* Leases, without clocks, as in Replication.                              *)

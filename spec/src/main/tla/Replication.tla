@@ -88,10 +88,10 @@ VARIABLES
 
 acceptors == <<promised, log, base, committed, held>>
 disks     == <<disk, unsynced>>
-offices   == <<campaign, leads, holds>>
+leaderships == <<campaign, leads, holds>>
 sending   == <<proposed, sentAbove, announced, trims>>
 messages  == <<prepared, promises, accepted, sending>>
-vars == <<acceptors, disks, flushed, offices, messages, acknowledged>>
+vars == <<acceptors, disks, flushed, leaderships, messages, acknowledged>>
 
 NoCampaign == [stage |-> "NONE", source |-> NONE, from |-> 0]
 
@@ -167,7 +167,7 @@ OnPersisted(r, records) ==
     /\ records \in 1..Len(unsynced[r])
     /\ disk' = [disk EXCEPT ![r] = unsynced[r][records].state]
     /\ unsynced' = [unsynced EXCEPT ![r] = SubSeq(@, records + 1, Len(@))]
-    /\ UNCHANGED <<acceptors, flushed, offices, prepared, sending, acknowledged>>
+    /\ UNCHANGED <<acceptors, flushed, leaderships, prepared, sending, acknowledged>>
     /\ SendDurable(r, disk'[r], unsynced[r][records].held)
 
 Confirmed(r, b) == IF b = NONE THEN 0 ELSE accepted[r][b]
@@ -228,7 +228,7 @@ LeaseEnds(l, r) ==
 (***************************************************************************)
 (* Phase 1.                                                                *)
 (***************************************************************************)
-(* What a promise changes (Acceptor.promise): whatever office the replica had, it has left.      *)
+(* What a promise changes (Acceptor.promise): any campaign or leadership ends.                   *)
 Promise(r, b) ==
     /\ promised' = [promised EXCEPT ![r] = b]
     /\ leads' = [leads EXCEPT ![r] = NONE]
@@ -236,7 +236,7 @@ Promise(r, b) ==
 
 (* A member takes a ballot of its own above every one that it has seen, and promises it itself.  *)
 (* It may do so again and again: a campaign is lost by being left alone.  A leader comes here    *)
-(* when it learns of a higher ballot (ReplicationGroup.onRefusal): it leaves its office first.   *)
+(* when it learns of a higher ballot (ReplicationGroup.onRefusal): its leadership ends first.    *)
 Prepare(c, b) ==
     /\ c \in Storage
     /\ Owner(b) = c
@@ -271,7 +271,7 @@ PromiseMessage(c) == [lastLsn |-> Len(log[c]), lastBallot |-> Last(log[c])]
 IsBetter(p, q) ==
     p.lastBallot > q.lastBallot \/ (p.lastBallot = q.lastBallot /\ p.lastLsn > q.lastLsn)
 
-(* The candidate takes office: its log is the best one, it appends its BALLOT_START, writes and  *)
+(* The candidate now leads: its log is the best one, it appends its BALLOT_START, writes and      *)
 (* sends it (Leadership's constructor and first flush).                                          *)
 Lead(c, adopted) ==
     LET b == promised[c]
@@ -320,8 +320,8 @@ Merged(r, previous, entries) ==
                      /\ log[r][previous + i] # entries[i]
     IN  IF end > Len(log[r]) \/ differs THEN Prefix(log[r], previous) \o entries ELSE log[r]
 
-(* Some of the best log's entries arrive; once it has the last of them the candidate takes       *)
-(* office, with them or after them.                                                              *)
+(* Some of the best log's entries arrive; once it has the last of them the candidate begins      *)
+(* to lead, with them or after them.                                                             *)
 OnFetched(c) ==
     LET source == campaign[c].source
         from == campaign[c].from
@@ -356,7 +356,7 @@ Propose(l) ==
         /\ log' = [log EXCEPT ![l] = own]
         /\ held' = [held EXCEPT ![l] = Len(own)]
         /\ proposed' = [proposed EXCEPT ![b] = own]
-        /\ UNCHANGED <<promised, base, committed, flushed, offices, prepared, sentAbove, announced,
+        /\ UNCHANGED <<promised, base, committed, flushed, leaderships, prepared, sentAbove, announced,
                        trims, acknowledged>>
         /\ Persist(l, [promised |-> b, log |-> own, base |-> DurableBase(l)], Len(own))
 
@@ -420,7 +420,7 @@ ConfirmToLeader(r) ==
         /\ proposed[b] # <<>>
         /\ held[r] < committed[r]
         /\ held' = [held EXCEPT ![r] = committed[r]]
-        /\ UNCHANGED <<promised, log, base, committed, flushed, offices, prepared, sending,
+        /\ UNCHANGED <<promised, log, base, committed, flushed, leaderships, prepared, sending,
                        acknowledged>>
         /\ ConfirmOnly(r, committed[r])
 
@@ -441,10 +441,10 @@ AdvanceCommit(l) ==
              /\ committed' = [committed EXCEPT ![l] = lsn]
              /\ announced' = [announced EXCEPT ![b] = lsn]
              /\ acknowledged' = acknowledged \cup {<<i, log[l][i]>> : i \in 1..lsn}
-        /\ UNCHANGED <<promised, log, base, held, disks, flushed, offices, prepared,
+        /\ UNCHANGED <<promised, log, base, held, disks, flushed, leaderships, prepared,
                        promises, proposed, sentAbove, trims, accepted>>
 
-(* The leader gives up its office: from now on it relies on no grant.  Without leases there is   *)
+(* The leader resigns: from now on it relies on no grant.  Without leases there is               *)
 (* nothing to give up, and the models leave it out.                                              *)
 Resign(l) ==
     /\ Leasing
@@ -465,7 +465,7 @@ OnFlushed(r, lsn) ==
     /\ lsn > flushed[r]
     /\ lsn <= committed[r]
     /\ flushed' = [flushed EXCEPT ![r] = lsn]
-    /\ UNCHANGED <<acceptors, disks, offices, messages, acknowledged>>
+    /\ UNCHANGED <<acceptors, disks, leaderships, messages, acknowledged>>
 
 (* How far two storage replicas have flushed, or the only one.                                   *)
 FlushedByTwo ==
@@ -484,7 +484,7 @@ UpdateTrim(l, lsn) ==
         /\ lsn <= Min(FlushedByTwo, committed[l])
         /\ trims' = [trims EXCEPT ![b] = lsn]
         /\ base' = [base EXCEPT ![l] = TrimTo(l, lsn, committed[l])]
-        /\ UNCHANGED <<promised, log, committed, held, disks, flushed, offices,
+        /\ UNCHANGED <<promised, log, committed, held, disks, flushed, leaderships,
                        prepared, promises, proposed, sentAbove, announced, accepted, acknowledged>>
 
 (* One record with all there is, so that older ones can go: now what was cut is gone for good.   *)
@@ -492,7 +492,7 @@ Checkpoint(r) ==
     /\ Stores
     /\ base[r] > DurableBase(r)
     /\ MayWrite(r)
-    /\ UNCHANGED <<acceptors, flushed, offices, prepared, sending, acknowledged>>
+    /\ UNCHANGED <<acceptors, flushed, leaderships, prepared, sending, acknowledged>>
     /\ Persist(r, [promised |-> promised[r], log |-> log[r], base |-> base[r]], held[r])
 
 (* Whether a snapshot is wanted: not by a leader, not one that this replica has got past, nor    *)

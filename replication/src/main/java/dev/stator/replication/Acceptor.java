@@ -490,7 +490,7 @@ final class Acceptor {
     }
 
     /**
-     * Takes office in a ballot that this replica owns and has promised: from now on it is its own
+     * Begins to lead in a ballot that this replica owns and has promised: from now on it is its own
      * leader.
      */
     void lead(Ballot ballot) {

@@ -174,8 +174,8 @@ public sealed interface GroupMessage {
     record Left(Ballot ballot) implements GroupMessage {}
 
     /**
-     * The leader has given up its office durably: its lease is void, and the receiver may become
-     * leader at once.
+     * The leader has given up its leadership durably: its lease is void, and the receiver may
+     * become leader at once.
      */
     record Resigned(Ballot ballot) implements GroupMessage {}
 }

@@ -6,8 +6,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * One term of office: from the moment when this replica, with the promises of a quorum and the best
- * of their logs, may propose in its ballot, until it learns of a higher one.
+ * One leadership: from the moment when this replica, with the promises of a quorum and the best of
+ * their logs, may propose in its ballot, until it learns of a higher one.
  *
  * <p>It begins with an entry of its own ballot. Entries of earlier ballots are committed only
  * together with that entry: counting copies of an old entry proves nothing, since a log with a
@@ -272,7 +272,7 @@ final class Leadership {
     }
 
     /**
-     * Writes what was proposed since the last call. Also to be called at the end of the office:
+     * Writes what was proposed since the last call. Also to be called at the end of the leadership:
      * what stands in the log is promised to candidates and built upon, so it must reach the disk.
      */
     void persistProposed() {

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Durability</b>: what is committed is on the disks of a quorum.
  * </ul>
  *
- * <p>{@link #checkOffice} checks after every event that the state fits the ballot, the store and
- * the picture above.
+ * <p>{@link #checkLeadership} checks after every event that the state fits the ballot, the store
+ * and the picture above.
  *
  * <p>The directory {@code spec} states the same in TLA+ (modules Replication and Leases), action by
  * action and under the names used here; the table in its README says where the two differ.
@@ -101,7 +101,7 @@ public final class ReplicationGroup {
      *
      * @param promised by a replica that was here before; else NONE
      * @param lsn of the configuration that removed that one; else zero. With a shorter log this
-     *     replica could help a member into office that was removed as well
+     *     replica could help a member to lead that was removed as well
      */
     public void join(Ballot promised, long lsn, long nowNanos) {
         addressedNanos = nowNanos;
@@ -262,7 +262,7 @@ public final class ReplicationGroup {
         Configuration own = configuration();
         boolean isLate = own.isAfter(removed.lsn(), removed.ballot());
         if (!isLate && !(own.lsn() == removed.lsn() && isMember())) {
-            leaveOffice(nowNanos);
+            endLeadership(nowNanos);
             campaign = null;
             acceptor.removedAt(removed.lsn());
         }
@@ -282,14 +282,14 @@ public final class ReplicationGroup {
             onMessage(leases.self(), toSelf, nowNanos);
             toSelf = acceptor.nextDurableToSelf();
         }
-        checkOffice();
+        checkLeadership();
     }
 
     public void onApplied(long lsn) {
         if (leadership != null) {
             leadership.onApplied(lsn);
         }
-        checkOffice();
+        checkLeadership();
     }
 
     /** The store holds the effects up to this LSN on disk. */
@@ -301,7 +301,7 @@ public final class ReplicationGroup {
         if (leadership == null) {
             confirmToLeader();
         }
-        checkOffice();
+        checkLeadership();
     }
 
     /**
@@ -331,7 +331,7 @@ public final class ReplicationGroup {
         campaign = null;
         acceptor.loseStore();
         acceptor.tellStoreLost();
-        checkOffice();
+        checkLeadership();
     }
 
     /**
@@ -361,7 +361,7 @@ public final class ReplicationGroup {
     public void onSnapshotInstalled(long lsn, Ballot ballot, Configuration configuration) {
         acceptor.installed(lsn, ballot, configuration);
         confirmToLeader();
-        checkOffice();
+        checkLeadership();
     }
 
     /** Whether this replica leads, and as far as it knows only a snapshot helps that follower. */
@@ -461,7 +461,7 @@ public final class ReplicationGroup {
         }
         settleCampaign(nowNanos);
         leaveIfDismissed(nowNanos);
-        checkOffice();
+        checkLeadership();
     }
 
     private void onLogStart(GroupMessage.LogStart start) {
@@ -496,10 +496,10 @@ public final class ReplicationGroup {
     }
 
     /**
-     * What holds after every event. A campaign or a term of office that outlives what it rests on
-     * lets two members lead, or one that has no items.
+     * What holds after every event. A campaign or a leadership that outlives what it rests on lets
+     * two members lead, or one that has no items.
      */
-    private void checkOffice() {
+    private void checkLeadership() {
         if (leadership == null && campaign == null) {
             return;
         }
@@ -583,7 +583,7 @@ public final class ReplicationGroup {
             port.send(from, new GroupMessage.Refusal(ballot, acceptor.promised(), bound));
             return;
         }
-        leaveOffice(nowNanos);
+        endLeadership(nowNanos);
         campaign = null;
         acceptor.promise(ballot);
         acceptor.sendWhenDurable(from, acceptor.promiseMessage());
@@ -596,7 +596,7 @@ public final class ReplicationGroup {
         } else if (leadsIn(refusal.ballot()) && refusal.promised().isAbove(refusal.ballot())) {
             // A member has promised a ballot that nobody leads in. Only a higher one brings it
             // back.
-            leaveOffice(nowNanos);
+            endLeadership(nowNanos);
             campaign = new Campaign(acceptor, leases, port);
             campaign.prepare(refusal.promised(), nowNanos);
         }
@@ -608,7 +608,7 @@ public final class ReplicationGroup {
             return;
         }
         Invariants.check(!leadsIn(accept.ballot()), "only its owner proposes in a ballot");
-        leaveOffice(nowNanos);
+        endLeadership(nowNanos);
         campaign = null;
         plan.forget();
         plan.succeeded(from);
@@ -650,7 +650,7 @@ public final class ReplicationGroup {
         }
     }
 
-    // ---- Time and office
+    // ---- Time and leadership
 
     /** Whether this replica tries to become leader at this moment. */
     public boolean campaigns() {
@@ -670,7 +670,7 @@ public final class ReplicationGroup {
      */
     public long onTick(long nowNanos, boolean mayCampaign) {
         long idleNanos = tick(nowNanos, mayCampaign);
-        checkOffice();
+        checkLeadership();
         return idleNanos;
     }
 
@@ -770,7 +770,7 @@ public final class ReplicationGroup {
         }
     }
 
-    private void leaveOffice(long nowNanos) {
+    private void endLeadership(long nowNanos) {
         Leadership left = leadership;
         if (left != null) {
             leadership = null;
@@ -783,13 +783,13 @@ public final class ReplicationGroup {
     }
 
     /**
-     * Gives up the office, so that another member can take it without waiting for the lease to end
-     * (ATC'22, 6.4).
+     * Gives up the leadership, so that another member can take it without waiting for the lease to
+     * end (ATC'22, 6.4).
      */
     public void resign(long nowNanos) {
         Leadership left = leadership;
         if (left != null) {
-            leaveOffice(nowNanos);
+            endLeadership(nowNanos);
             for (NodeId follower : left.followers()) {
                 port.send(follower, new GroupMessage.Resigned(left.ballot()));
             }

@@ -3,7 +3,7 @@ package dev.stator.replication;
 /**
  * The times that replication works with, in nanoseconds. The papers name none of them (ATC'22 gives
  * "a couple of seconds" for a lease); ours are chosen so that a failed leader is replaced well
- * within three seconds and that a pause of a few hundred milliseconds costs nobody an office.
+ * within three seconds and that a pause of a few hundred milliseconds ends no leadership.
  *
  * @param leaseNanos how long a granted lease binds its granter, on the granter's clock
  * @param driftPpm how much the rate of any node's clock may differ from real time, in parts per
@@ -12,7 +12,7 @@ package dev.stator.replication;
  * @param staggerNanos by how much later each further member starts an election, so that they do not
  *     collide
  * @param retransmitNanos after which an unanswered message is sent again
- * @param stallNanos after which a leader that makes no progress gives up its office
+ * @param stallNanos after which a leader that makes no progress gives up its leadership
  * @param eventualReadNanos how long after the last word of its leader a replica still answers
  *     eventually consistent reads
  */

@@ -30,7 +30,7 @@ abstract class OneMember {
         long records;
         int snapshotsNeeded;
         int removals;
-        int officesLost;
+        int leadershipsLost;
         final List<Long> committed = new ArrayList<>();
         final ReplicationGroup group;
 
@@ -118,7 +118,7 @@ abstract class OneMember {
 
         @Override
         public void leadershipLost(Ballot ballot) {
-            officesLost++;
+            leadershipsLost++;
         }
 
         @Override

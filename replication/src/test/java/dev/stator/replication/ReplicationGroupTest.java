@@ -679,7 +679,7 @@ class ReplicationGroupTest extends OneMember {
 
     /** The word that it sends at once may be lost, and followers are bound until they have it. */
     @Test
-    void heartbeatsTellOfAnOfficeThatWasLeftUntilTheyAreAnswered() {
+    void heartbeatsTellOfALeadershipThatWasLeftUntilTheyAreAnswered() {
         Ballot ballot = lead();
         GroupBallot left = new GroupBallot(GROUP, ballot);
         member.group.resign(now);

@@ -109,7 +109,7 @@ class GrayFailureTest {
     }
 
     @Test
-    void lossesInOneDirectionLeaveEveryLeaderInOffice() {
+    void lossesInOneDirectionEndNoLeadership() {
         createTable();
         SortedMap<GroupId, Ballot> leaders = leaders();
         for (SimulatedNode from : cluster.nodes()) {

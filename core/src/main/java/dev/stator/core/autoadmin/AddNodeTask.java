@@ -25,11 +25,11 @@ final class AddNodeTask extends NodesTask {
 
     @Override
     public void start() {
-        NodeList before = ledger().nodes();
+        NodeList before = records().nodes();
         Optional<ClusterNode> known = before.find(added.node());
         Optional<ClusterNode> namesake =
                 before.named(added.name()).filter(node -> !node.node().equals(added.node()));
-        if (ledger().level() < FeatureLevel.NODES_JOIN) {
+        if (records().level() < FeatureLevel.NODES_JOIN) {
             fail(AdminErrors.NODES_STAY);
         } else if (namesake.isPresent() && mayBeReplaced(namesake.get())) {
             write(
@@ -98,7 +98,7 @@ final class AddNodeTask extends NodesTask {
 
     @Override
     AdminResponse response() {
-        return new AdminResponse.NodeAdded(ledger().nodes());
+        return new AdminResponse.NodeAdded(records().nodes());
     }
 
     private boolean isPlacedAs(ClusterNode known) {

@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.Ledger.Commit;
+import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * A change that a client asked for: decided when its turn comes, on the tables as they are then,
  * and again where they turn out to be others than this auto-admin thought.
  */
-abstract class ClientTask implements Ledger.Task {
+abstract class ClientTask implements TableRecords.Task {
     /**
      * How long a change waits for its turn. Far enough below the deadline of a router for the
      * change to be written before that, or for the client to learn that nothing was done.
@@ -35,8 +35,8 @@ abstract class ClientTask implements Ledger.Task {
         return tenure;
     }
 
-    Ledger ledger() {
-        return tenure.ledger();
+    TableRecords records() {
+        return tenure.records();
     }
 
     /**
@@ -46,7 +46,7 @@ abstract class ClientTask implements Ledger.Task {
      */
     boolean beginWriting() {
         if (answered) {
-            ledger().finished();
+            records().finished();
             return false;
         }
         writing = true;
@@ -67,14 +67,15 @@ abstract class ClientTask implements Ledger.Task {
      * it is given only once it is certain that it still leads, and else another one is to be asked.
      */
     void endUnchanged(AdminResponse response) {
-        ledger().confirm(
+        records()
+                .confirm(
                         () -> end(response),
                         () -> end(new AdminResponse.NotLeader(Optional.empty())));
     }
 
     void end(AdminResponse response) {
         answer(response);
-        ledger().finished();
+        records().finished();
     }
 
     private void answer(AdminResponse response) {
@@ -102,7 +103,7 @@ abstract class ClientTask implements Ledger.Task {
                 } else {
                     answer(answer);
                 }
-                ledger().finished();
+                records().finished();
             }
             case CONFLICT, REFUSED, UNKNOWN -> notCommitted(commit);
         }

@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.Ledger.Commit;
+import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
@@ -32,23 +32,23 @@ final class CreateTask extends ClientTask {
             fail(refusal.get());
             return;
         }
-        Places places = new Places(tenure().placement(), ledger().counters());
+        Places places = new Places(tenure().placement(), records().counters());
         TableDescriptor placed = placed(places);
-        ledger().write(places.left(), commit -> counted(commit, placed));
+        records().write(places.left(), commit -> counted(commit, placed));
     }
 
     private Optional<ApiError> refusal() {
-        Optional<TableRecord> existing = ledger().find(wanted.accountId(), wanted.name());
+        Optional<TableRecord> existing = records().find(wanted.accountId(), wanted.name());
         if (existing.isPresent()) {
             return Optional.of(
                     existing.get().status() == TableStatus.CREATING
                             ? AdminErrors.beingCreated(wanted.name())
                             : AdminErrors.exists(wanted.name()));
         }
-        if (wanted.settings().stream() != null && ledger().level() < FeatureLevel.STREAMS) {
+        if (wanted.settings().stream() != null && records().level() < FeatureLevel.STREAMS) {
             return Optional.of(FeatureLevel.NO_STREAMS_YET);
         }
-        if (ledger().tablesOf(wanted.accountId()).size() >= AdminErrors.MAX_TABLES_PER_ACCOUNT) {
+        if (records().tablesOf(wanted.accountId()).size() >= AdminErrors.MAX_TABLES_PER_ACCOUNT) {
             return Optional.of(AdminErrors.TOO_MANY_TABLES);
         }
         return tenure().mayChangeOneMore()
@@ -69,7 +69,7 @@ final class CreateTask extends ClientTask {
                         placed,
                         policy.map(document -> TablePolicy.first(document, tenure().wallMillis()))
                                 .orElse(null));
-        ledger().create(record, created -> committed(created, record));
+        records().create(record, created -> committed(created, record));
     }
 
     private TableDescriptor placed(Places places) {

@@ -19,7 +19,7 @@ final class DeleteTask extends ClientTask {
 
     @Override
     public void start() {
-        Optional<TableRecord> found = ledger().find(request.accountId(), request.tableName());
+        Optional<TableRecord> found = records().find(request.accountId(), request.tableName());
         if (found.isEmpty()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
@@ -33,7 +33,7 @@ final class DeleteTask extends ClientTask {
         TableRecord after =
                 before.changed(before.table().withStatus(TableStatus.DELETING)).withStreamEnded();
         if (beginWriting()) {
-            ledger().replace(before, after, commit -> committed(commit, after));
+            records().replace(before, after, commit -> committed(commit, after));
         }
     }
 

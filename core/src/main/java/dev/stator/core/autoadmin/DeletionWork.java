@@ -85,7 +85,7 @@ final class DeletionWork implements Work {
     }
 
     private void endStream() {
-        Optional<TableRecord> record = tenure.ledger().find(table);
+        Optional<TableRecord> record = tenure.records().find(table);
         if (record.filter(TableRecord::isStreamSettled).isPresent()) {
             phase = Phase.DROPPING;
             return;

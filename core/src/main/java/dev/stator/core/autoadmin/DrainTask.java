@@ -21,9 +21,9 @@ final class DrainTask extends NodesTask {
 
     @Override
     public void start() {
-        NodeList before = ledger().nodes();
+        NodeList before = records().nodes();
         Optional<ClusterNode> named = before.named(request.name());
-        if (ledger().level() < FeatureLevel.MEMBERS_CHANGE) {
+        if (records().level() < FeatureLevel.MEMBERS_CHANGE) {
             fail(AdminErrors.MEMBERS_STAY);
         } else if (named.isEmpty()) {
             fail(AdminErrors.noSuchNode(request.name()));

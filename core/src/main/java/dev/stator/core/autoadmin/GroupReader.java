@@ -35,7 +35,7 @@ final class GroupReader {
         if (GroupId.SYSTEM.compareTo(after) > 0) {
             groups.put(GroupId.SYSTEM, report(GroupId.SYSTEM, "", List.of()));
         }
-        for (TableRecord record : tenure.ledger().all()) {
+        for (TableRecord record : tenure.records().all()) {
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 GroupId group = new GroupId(partition.groupId());
                 if (group.compareTo(after) > 0) {
@@ -75,6 +75,6 @@ final class GroupReader {
     }
 
     private String name(NodeId node) {
-        return tenure.ledger().nodes().find(node).map(ClusterNode::name).orElse(node.toString());
+        return tenure.records().nodes().find(node).map(ClusterNode::name).orElse(node.toString());
     }
 }

@@ -102,7 +102,7 @@ final class HostingWork implements Work {
     }
 
     private void define() {
-        Optional<TableRecord> record = tenure.ledger().find(table);
+        Optional<TableRecord> record = tenure.records().find(table);
         boolean concerned = record.isPresent() && record.get().definition().concernsPartitions();
         if (concerned) {
             defining.ask();
@@ -128,7 +128,7 @@ final class HostingWork implements Work {
     }
 
     private void noteRest() {
-        Optional<TableRecord> record = tenure.ledger().find(table);
+        Optional<TableRecord> record = tenure.records().find(table);
         if (record.flatMap(this::noted).isPresent()) {
             committing = true;
             tenure.change(table, this::noted, () -> committing = false);

@@ -170,7 +170,7 @@ final class IndexWork implements Work {
         }
         if (settling == null) {
             settling = new Announcement(tenure, table);
-            tenure.ledger().find(table).map(this::announced).ifPresent(tenure.feed()::publish);
+            tenure.records().find(table).map(this::announced).ifPresent(tenure.feed()::publish);
         }
         if (settling.isKnown()) {
             phase = Phase.ACTING;

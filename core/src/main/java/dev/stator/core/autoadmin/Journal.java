@@ -43,30 +43,30 @@ final class Journal {
                     note((groups == 1 ? "1 group: " : groups + " groups: ") + reason));
             gathered.clear();
         }
-        if (!unwritten.isEmpty() && !writing && tenure.ledger().queued() == 0) {
+        if (!unwritten.isEmpty() && !writing && tenure.records().queued() == 0) {
             writing = true;
-            tenure.ledger().submit(new WriteTask());
+            tenure.records().submit(new WriteTask());
         }
     }
 
-    private final class WriteTask implements Ledger.Task {
+    private final class WriteTask implements TableRecords.Task {
         @Override
         public void start() {
             List<ClusterEvent> written = List.copyOf(unwritten);
-            EventList before = tenure.ledger().events();
+            EventList before = tenure.records().events();
             EventList after = before.adding(written, tenure.wallMillis());
-            tenure.ledger()
+            tenure.records()
                     .replace(
                             before,
                             after,
                             commit -> {
-                                if (commit == Ledger.Commit.CONFLICT) {
+                                if (commit == TableRecords.Commit.CONFLICT) {
                                     tenure.reload(this::start);
                                     return;
                                 }
                                 unwritten.subList(0, written.size()).clear();
                                 writing = false;
-                                tenure.ledger().finished();
+                                tenure.records().finished();
                             });
         }
 

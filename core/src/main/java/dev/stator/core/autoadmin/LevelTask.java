@@ -1,27 +1,27 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.Ledger.Commit;
+import dev.stator.core.autoadmin.TableRecords.Commit;
 
 /**
  * Raises the feature level of the cluster where every node offers a higher one, and tells the host
  * which one is in force.
  */
-final class LevelTask implements Ledger.Task {
+final class LevelTask implements TableRecords.Task {
     private final Tenure tenure;
-    private final Ledger ledger;
+    private final TableRecords records;
     private final AutoAdmin.Host host;
 
     LevelTask(Tenure tenure, AutoAdmin.Host host) {
         this.tenure = tenure;
-        this.ledger = tenure.ledger();
+        this.records = tenure.records();
         this.host = host;
     }
 
     @Override
     public void start() {
         int offered = host.offeredLevel();
-        if (offered > ledger.level()) {
-            ledger.raise(offered, this::written);
+        if (offered > records.level()) {
+            records.raise(offered, this::written);
         } else {
             end();
         }
@@ -36,8 +36,8 @@ final class LevelTask implements Ledger.Task {
     }
 
     private void end() {
-        host.levelInForce(ledger.level());
-        ledger.finished();
+        host.levelInForce(records.level());
+        records.finished();
     }
 
     @Override

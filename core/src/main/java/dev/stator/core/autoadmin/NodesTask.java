@@ -27,11 +27,12 @@ abstract class NodesTask extends ClientTask {
      */
     final void write(NodeList before, NodeList after, String event) {
         if (beginWriting()) {
-            ledger().replace(
+            records()
+                    .replace(
                             before,
                             after,
                             commit -> {
-                                if (commit == Ledger.Commit.DONE) {
+                                if (commit == TableRecords.Commit.DONE) {
                                     tenure().nodesChanged();
                                     tenure().journal().note(event);
                                     end(response());

@@ -26,7 +26,7 @@ final class Occupancy {
     Occupancy(Tenure tenure) {
         this.tenure = tenure;
         knowsSystem = count(GroupId.SYSTEM);
-        for (TableRecord record : tenure.ledger().all()) {
+        for (TableRecord record : tenure.records().all()) {
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 if (!count(new GroupId(partition.groupId()))) {
                     count(Members.of(partition));
@@ -61,7 +61,7 @@ final class Occupancy {
 
     AdminResponse describe() {
         return new AdminResponse.Nodes(
-                tenure.ledger().nodes().nodes().stream().map(this::describe).toList());
+                tenure.records().nodes().nodes().stream().map(this::describe).toList());
     }
 
     private NodeReport describe(ClusterNode node) {

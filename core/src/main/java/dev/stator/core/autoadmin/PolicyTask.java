@@ -24,7 +24,7 @@ final class PolicyTask extends ClientTask {
 
     @Override
     public void start() {
-        Optional<TableRecord> found = ledger().find(request.accountId(), request.tableName());
+        Optional<TableRecord> found = records().find(request.accountId(), request.tableName());
         if (found.isEmpty()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
@@ -53,7 +53,7 @@ final class PolicyTask extends ClientTask {
                         : Optional.of(policy.revisionId());
         TableRecord after = before.withPolicy(policy);
         if (beginWriting()) {
-            ledger().replace(before, after, commit -> committed(commit, after, answer(told)));
+            records().replace(before, after, commit -> committed(commit, after, answer(told)));
         }
     }
 

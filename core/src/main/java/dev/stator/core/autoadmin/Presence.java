@@ -31,7 +31,7 @@ final class Presence implements Succession.Nodes {
 
     @Override
     public List<ClusterNode> all() {
-        return tenure.ledger().nodes().nodes();
+        return tenure.records().nodes().nodes();
     }
 
     private boolean isAwayFor(NodeId node, long nanos) {
@@ -42,7 +42,7 @@ final class Presence implements Succession.Nodes {
     /** Whether a node is to lose its replicas to others: it leaves, or has been away for long. */
     @Override
     public boolean isGivenUp(NodeId node) {
-        Optional<ClusterNode> known = tenure.ledger().nodes().find(node);
+        Optional<ClusterNode> known = tenure.records().nodes().find(node);
         return known.isEmpty()
                 || known.get().leaves()
                 || isAwayFor(node, tenure.periods().replaceAfterNanos());
@@ -50,14 +50,14 @@ final class Presence implements Succession.Nodes {
 
     @Override
     public String reasonOfEnd(NodeId node) {
-        return tenure.ledger().nodes().find(node).filter(ClusterNode::leaves).isPresent()
+        return tenure.records().nodes().find(node).filter(ClusterNode::leaves).isPresent()
                 ? "it is drained"
                 : "it has been away for long";
     }
 
     @Override
     public String name(NodeId node) {
-        return tenure.ledger().nodes().find(node).map(ClusterNode::name).orElse(node.toString());
+        return tenure.records().nodes().find(node).map(ClusterNode::name).orElse(node.toString());
     }
 
     /** Whether others stand in for a node, which may yet come back. */

@@ -57,10 +57,10 @@ final class Relocation {
 
     /** To be called with every tick, once all tables are known. */
     void advance() {
-        NodeList nodes = tenure.ledger().nodes();
+        NodeList nodes = tenure.records().nodes();
         boolean mayMove = // The last ones to move may have left no node to spare.
                 (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0)
-                        && tenure.ledger().level() >= FeatureLevel.MEMBERS_CHANGE;
+                        && tenure.records().level() >= FeatureLevel.MEMBERS_CHANGE;
         if (!mayMove) {
             return;
         }
@@ -83,10 +83,10 @@ final class Relocation {
         moves.entrySet().removeIf(move -> isDone(move.getKey(), move.getValue()));
         copies = moves.keySet().stream().filter(this::isCopied).count();
         Load load = load();
-        boolean hasStandIns = tenure.ledger().level() >= FeatureLevel.NODES_JOIN;
+        boolean hasStandIns = tenure.records().level() >= FeatureLevel.NODES_JOIN;
         Succession succession = new Succession(presence, hasStandIns, load);
         consider(GroupId.SYSTEM, succession);
-        for (TableRecord record : List.copyOf(tenure.ledger().all())) {
+        for (TableRecord record : List.copyOf(tenure.records().all())) {
             noteMembers(record);
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 consider(new GroupId(partition.groupId()), succession);
@@ -105,7 +105,7 @@ final class Relocation {
     /** By what is decided and what leaders say: the records follow later. */
     private Load load() {
         Load load = new Load();
-        for (TableRecord record : tenure.ledger().all()) {
+        for (TableRecord record : tenure.records().all()) {
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 GroupId group = new GroupId(partition.groupId());
                 List<Member> known =
@@ -121,7 +121,7 @@ final class Relocation {
 
     /** Gives some replicas of a node to one of its zone that has fewer. */
     private void relieve(Load.Relief relief, Load load) {
-        for (TableRecord record : tenure.ledger().all()) {
+        for (TableRecord record : tenure.records().all()) {
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 GroupId group = new GroupId(partition.groupId());
                 Optional<GroupRoute> route = tenure.routes().find(group);
@@ -159,7 +159,7 @@ final class Relocation {
     void held(GroupId group, NodeId node) {
         tenure.routes()
                 .find(group)
-                .filter(route -> tenure.ledger().level() >= FeatureLevel.MEMBERS_CHANGE)
+                .filter(route -> tenure.records().level() >= FeatureLevel.MEMBERS_CHANGE)
                 .filter(route -> route.members().stream().noneMatch(m -> m.node().equals(node)))
                 .ifPresent(route ->
                         tenure.send(Address.storage(route.leader()), new TellRemoved(group, node)));
@@ -167,7 +167,7 @@ final class Relocation {
 
     /** The leader names these members; or the group is of no table any more. */
     private boolean isDone(GroupId group, List<Member> wanted) {
-        boolean isGone = !group.equals(GroupId.SYSTEM) && tenure.ledger().tableOf(group).isEmpty();
+        boolean isGone = !group.equals(GroupId.SYSTEM) && tenure.records().tableOf(group).isEmpty();
         return isGone
                 || tenure.routes()
                         .find(group)

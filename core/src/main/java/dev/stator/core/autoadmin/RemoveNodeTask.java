@@ -30,11 +30,11 @@ final class RemoveNodeTask extends NodesTask {
 
     @Override
     public void start() {
-        NodeList before = ledger().nodes();
+        NodeList before = records().nodes();
         List<NodeRole> needed =
                 before.named(request.name()).map(before::rolesOnlyOf).orElse(List.of());
         Optional<ClusterNode> named = before.named(request.name());
-        if (ledger().level() < FeatureLevel.NODES_JOIN) {
+        if (records().level() < FeatureLevel.NODES_JOIN) {
             fail(AdminErrors.NODES_STAY);
         } else if (named.isEmpty()) {
             fail(AdminErrors.noSuchNode(request.name()));
@@ -70,8 +70,8 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     private boolean hasStreams() {
-        return !ledger().dropped().isEmpty()
-                || ledger().all().stream().anyMatch(record -> !record.streams().isEmpty());
+        return !records().dropped().isEmpty()
+                || records().all().stream().anyMatch(record -> !record.streams().isEmpty());
     }
 
     private void answered(PartitionResponse answer, NodeList before, ClusterNode node) {

@@ -79,11 +79,11 @@ final class ShardRollOver {
     /** To be called with every tick, once all tables are known. */
     void advance() {
         long now = tenure.nowNanos();
-        if (lookAtNanos - now <= 0 && tenure.ledger().level() >= FeatureLevel.NODES_JOIN) {
+        if (lookAtNanos - now <= 0 && tenure.records().level() >= FeatureLevel.NODES_JOIN) {
             long everyMillis = Math.min(LOOK_EVERY_MILLIS_MAX, shardMillis / LOOKS_PER_SHARD);
             lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(everyMillis);
             endings.values().removeIf(ending -> ending.next == null);
-            tenure.ledger().all().forEach(this::findOld);
+            tenure.records().all().forEach(this::findOld);
         }
         if (askAtNanos - now <= 0 && !endings.isEmpty()) {
             askAtNanos = now + TableDefining.ASK_AGAIN_NANOS;

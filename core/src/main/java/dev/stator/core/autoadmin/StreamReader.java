@@ -16,18 +16,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Tells of streams, those of dropped tables too. Answers from what the ledger holds, once it is
+ * Tells of streams, those of dropped tables too. Answers from the records of tables, once they are
  * certain that this auto-admin still leads: streams of one account may be in many items.
  */
 final class StreamReader {
     private static final Comparator<StreamName> ORDER =
             Comparator.comparing(StreamName::tableName).thenComparing(StreamName::label);
 
-    private final Ledger ledger;
+    private final TableRecords records;
     private final StreamRetention retention;
 
-    StreamReader(Ledger ledger, StreamRetention retention) {
-        this.ledger = ledger;
+    StreamReader(TableRecords records, StreamRetention retention) {
+        this.records = records;
         this.retention = retention;
     }
 
@@ -64,10 +64,10 @@ final class StreamReader {
     private NavigableMap<StreamName, StreamDescriptor> streams(
             String accountId, Optional<String> tableName) {
         NavigableMap<StreamName, StreamDescriptor> streams = new TreeMap<>(ORDER);
-        for (TableRecord dropped : ledger.dropped()) {
+        for (TableRecord dropped : records.dropped()) {
             collect(dropped, accountId, tableName, streams);
         }
-        for (TableRecord record : ledger.tablesOf(accountId)) {
+        for (TableRecord record : records.tablesOf(accountId)) {
             collect(record, accountId, tableName, streams);
         }
         return streams;
@@ -90,8 +90,8 @@ final class StreamReader {
 
     private void ask(Consumer<AdminResponse> reply, Supplier<AdminResponse> answer) {
         AdminResponse nothingDone = new AdminResponse.NotLeader(Optional.empty());
-        ledger.confirm(
-                () -> reply.accept(ledger.isLoaded() ? answer.get() : nothingDone),
+        records.confirm(
+                () -> reply.accept(records.isLoaded() ? answer.get() : nothingDone),
                 () -> reply.accept(nothingDone));
     }
 }

@@ -41,11 +41,11 @@ final class StreamRetention {
 
     /** To be called with every tick, once all tables are known. */
     void enforce() {
-        boolean isIdle = underWay == 0 && tenure.ledger().queued() == 0;
+        boolean isIdle = underWay == 0 && tenure.records().queued() == 0;
         if (!isIdle || lookAtNanos - tenure.nowNanos() > 0) {
             return;
         }
-        for (TableRecord record : tenure.ledger().all()) {
+        for (TableRecord record : tenure.records().all()) {
             if (underWay < CHANGES_MAX && withoutForgotten(record).isPresent()) {
                 underWay++;
                 tenure.change(record.id(), this::withoutForgotten, () -> underWay--);
@@ -54,7 +54,7 @@ final class StreamRetention {
         for (TableRecord record : outdated()) {
             if (underWay < CHANGES_MAX) {
                 underWay++;
-                tenure.ledger().submit(new ForgetTask(record));
+                tenure.records().submit(new ForgetTask(record));
             }
         }
         if (underWay < CHANGES_MAX) { // Else there may be more.
@@ -64,7 +64,7 @@ final class StreamRetention {
 
     /** Dropped tables that are not to be kept any longer. */
     private List<TableRecord> outdated() {
-        List<TableRecord> oldestFirst = new ArrayList<>(tenure.ledger().dropped());
+        List<TableRecord> oldestFirst = new ArrayList<>(tenure.records().dropped());
         oldestFirst.sort(Comparator.comparingLong(StreamRetention::endedAtMillis));
         int excess = oldestFirst.size() - MAX_DROPPED;
         List<TableRecord> outdated = new ArrayList<>();
@@ -94,7 +94,7 @@ final class StreamRetention {
                 : Optional.of(record.withStreams(kept));
     }
 
-    private final class ForgetTask implements Ledger.Task {
+    private final class ForgetTask implements TableRecords.Task {
         private final TableRecord record;
 
         ForgetTask(TableRecord record) {
@@ -103,12 +103,12 @@ final class StreamRetention {
 
         @Override
         public void start() {
-            tenure.ledger()
+            tenure.records()
                     .forgetDropped(
                             record,
                             () -> {
                                 underWay--;
-                                tenure.ledger().finished();
+                                tenure.records().finished();
                             });
         }
 

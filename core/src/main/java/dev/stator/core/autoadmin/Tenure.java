@@ -77,7 +77,7 @@ final class Tenure {
     private final long term;
     private final Agenda agenda = new Agenda();
     private final SystemPartition partition;
-    private final Ledger ledger;
+    private final TableRecords records;
     private final MemDsFeed feed;
     private final NodeListFeed nodeFeed;
     private Placement placement;
@@ -104,8 +104,8 @@ final class Tenure {
         partition =
                 new SystemPartition(
                         surroundings.self(), agenda, this::newCallId, surroundings.send());
-        ledger =
-                new Ledger(
+        records =
+                new TableRecords(
                         term + "." + surroundings.self().node(),
                         partition,
                         agenda,
@@ -114,8 +114,8 @@ final class Tenure {
         feed = new MemDsFeed(voice, agenda, surroundings.routes(), surroundings.founders());
         nodeFeed = new NodeListFeed(this, surroundings.founders());
         placement = Placement.among(surroundings.founders());
-        ledger.submit(new LoadTask(List.of()));
-        ledger.submit(new LevelTask(this, surroundings.host()));
+        records.submit(new LoadTask(List.of()));
+        records.submit(new LevelTask(this, surroundings.host()));
         prove();
     }
 
@@ -129,8 +129,8 @@ final class Tenure {
         return surroundings.clock().wallMillis();
     }
 
-    Ledger ledger() {
-        return ledger;
+    TableRecords records() {
+        return records;
     }
 
     SystemPartition partition() {
@@ -186,7 +186,7 @@ final class Tenure {
         Set<TableId> changing = new TreeSet<>(works.keySet());
         changing.addAll(updates.keySet());
         for (TableId table : hosting.keySet()) {
-            Optional<TableRecord> record = ledger.find(table);
+            Optional<TableRecord> record = records.find(table);
             if (record.isPresent() && record.get().status() == TableStatus.CREATING) {
                 changing.add(table);
             }
@@ -195,11 +195,11 @@ final class Tenure {
     }
 
     void change(TableId table, Function<TableRecord, Optional<TableRecord>> change, Runnable done) {
-        ledger.submit(WorkTask.changing(this, table, change, done));
+        records.submit(WorkTask.changing(this, table, change, done));
     }
 
     void remove(TableId table) {
-        ledger.submit(WorkTask.removing(this, table));
+        records.submit(WorkTask.removing(this, table));
     }
 
     /**
@@ -213,7 +213,7 @@ final class Tenure {
 
     private void releaseIfDone(TableId table) {
         boolean creating =
-                ledger.find(table)
+                records.find(table)
                         .filter(record -> record.status() == TableStatus.CREATING)
                         .isPresent();
         if (!creating
@@ -304,28 +304,28 @@ final class Tenure {
 
     /** The list of nodes was read or written. */
     void nodesChanged() {
-        NodeList nodes = ledger.nodes();
+        NodeList nodes = records.nodes();
         feed.become(nodes.nodes());
         nodeFeed.become(nodes);
         placement = Placement.among(nodes.nodes());
     }
 
-    /** Reads all tables anew, for the current task of the ledger. */
+    /** Reads all tables anew, for the current task. */
     void reload(Runnable then) {
         List<TableId> before = new ArrayList<>();
-        for (TableRecord record : ledger.all()) {
+        for (TableRecord record : records.all()) {
             before.add(record.id());
         }
-        ledger.load(() -> {
+        records.load(() -> {
             loaded = true;
             loadedAtNanos = nowNanos();
             nodesChanged();
             for (TableId table : before) {
-                if (ledger.find(table).isEmpty()) {
+                if (records.find(table).isEmpty()) {
                     removed(table);
                 }
             }
-            List.copyOf(ledger.all()).forEach(this::changed);
+            List.copyOf(records.all()).forEach(this::changed);
             then.run();
         });
     }
@@ -333,14 +333,14 @@ final class Tenure {
     /** Again and again, so that MemDS nodes know how far they may rely on what they were told. */
     private void prove() {
         feed.beginProof();
-        ledger.confirm(
+        records.confirm(
                 () -> {
-                    ledger.doubt(false);
+                    records.doubt(false);
                     feed.proved();
                     agenda.after(MemDsFeed.INTERVAL_NANOS, this::prove);
                 },
                 () -> {
-                    ledger.doubt(true);
+                    records.doubt(true);
                     prove();
                 });
     }
@@ -367,7 +367,7 @@ final class Tenure {
     /** Whether nothing is made, changed or removed at present. */
     boolean isQuiet() {
         return loaded
-                && ledger.queued() == 0
+                && records.queued() == 0
                 && hosting.isEmpty()
                 && works.isEmpty()
                 && updates.isEmpty()
@@ -395,15 +395,15 @@ final class Tenure {
 
     void tick() {
         partition.expire();
-        ledger.expire();
+        records.expire();
         if (!loaded) {
             return;
         }
         feed.tick();
         nodeFeed.tick();
         advanceAll();
-        if (surroundings.host().offeredLevel() > ledger.level() && ledger.queued() == 0) {
-            ledger.submit(new LevelTask(this, surroundings.host()));
+        if (surroundings.host().offeredLevel() > records.level() && records.queued() == 0) {
+            records.submit(new LevelTask(this, surroundings.host()));
         }
         retention.enforce();
         rollOver.advance();
@@ -411,11 +411,11 @@ final class Tenure {
         journal.tick();
         long sinceLoadNanos = nowNanos() - loadedAtNanos;
         boolean due =
-                sinceLoadNanos >= Math.max(RELOAD_NANOS, ledger.size() * RELOAD_NANOS_PER_TABLE)
+                sinceLoadNanos >= Math.max(RELOAD_NANOS, records.size() * RELOAD_NANOS_PER_TABLE)
                         || (!strangers.isEmpty() && sinceLoadNanos >= RELOAD_FOR_STRANGERS_NANOS);
         if (due && !reloading) {
             reloading = true;
-            ledger.submit(new LoadTask(List.copyOf(strangers)));
+            records.submit(new LoadTask(List.copyOf(strangers)));
             strangers.clear();
         }
     }
@@ -431,7 +431,7 @@ final class Tenure {
             case AdminRequest.ListGroups list ->
                     answerSafely(() -> new GroupReader(this).list(list), reply);
             case AdminRequest.ListEvents _ ->
-                    answerSafely(() -> new AdminResponse.Events(ledger.events().events()), reply);
+                    answerSafely(() -> new AdminResponse.Events(records.events().events()), reply);
             case AdminRequest.DrainNode drain -> submit(new DrainTask(this, drain, reply), reply);
             case AdminRequest.AddNode add -> submit(new AddNodeTask(this, add, reply), reply);
             case AdminRequest.RemoveNode remove ->
@@ -449,7 +449,7 @@ final class Tenure {
 
     /** By what this auto-admin remembers, once it is certain that it still leads. */
     private void answerSafely(Supplier<AdminResponse> answer, Consumer<AdminResponse> reply) {
-        ledger.confirm(
+        records.confirm(
                 () -> reply.accept(answer.get()),
                 () -> reply.accept(new AdminResponse.NotLeader(Optional.empty())));
     }
@@ -464,16 +464,16 @@ final class Tenure {
     }
 
     private StreamReader streams() {
-        return new StreamReader(ledger, retention);
+        return new StreamReader(records, retention);
     }
 
     private void submit(ClientTask task, Consumer<AdminResponse> reply) {
-        if (ledger.isInDoubt()) {
+        if (records.isInDoubt()) {
             reply.accept(new AdminResponse.NotLeader(Optional.empty()));
-        } else if (ledger.queued() >= MAX_QUEUED) {
+        } else if (records.queued() >= MAX_QUEUED) {
             reply.accept(new AdminResponse.Failed(AdminErrors.RATE_EXCEEDED));
         } else {
-            ledger.submit(task);
+            records.submit(task);
         }
     }
 
@@ -493,7 +493,7 @@ final class Tenure {
     }
 
     void hosted(GroupReplica replica) {
-        ledger.tableOf(replica.group())
+        records.tableOf(replica.group())
                 .ifPresent(table -> {
                     HostingWork work = hosting.get(table);
                     if (work != null) {
@@ -508,7 +508,7 @@ final class Tenure {
     }
 
     void dropped(GroupReplica replica) {
-        ledger.tableOf(replica.group())
+        records.tableOf(replica.group())
                 .ifPresent(table -> {
                     Work work = works.get(table);
                     if (work != null) {
@@ -519,7 +519,7 @@ final class Tenure {
     }
 
     void defined(TableDefined answer) {
-        ledger.tableOf(answer.group())
+        records.tableOf(answer.group())
                 .ifPresent(table -> {
                     HostingWork host = hosting.get(table);
                     if (host != null) {
@@ -539,7 +539,7 @@ final class Tenure {
     }
 
     void led(GroupId group) {
-        ledger.tableOf(group).ifPresent(this::advance);
+        records.tableOf(group).ifPresent(this::advance);
     }
 
     /**
@@ -555,7 +555,7 @@ final class Tenure {
         for (GroupId group : groups) {
             relocation.held(group, node);
             if (!group.equals(GroupId.SYSTEM)
-                    && ledger.tableOf(group).isEmpty()
+                    && records.tableOf(group).isEmpty()
                     && strangers.size() < MAX_STRANGERS) {
                 strangers.add(new GroupReplica(group, node));
             }
@@ -564,7 +564,7 @@ final class Tenure {
 
     /** This auto-admin leads no more. */
     void end() {
-        ledger.abandon();
+        records.abandon();
     }
 
     long term() {
@@ -572,7 +572,7 @@ final class Tenure {
     }
 
     /** Reads all tables, and then asks for replicas to be dropped that are still of none. */
-    private final class LoadTask implements Ledger.Task {
+    private final class LoadTask implements TableRecords.Task {
         private final List<GroupReplica> suspects;
 
         LoadTask(List<GroupReplica> suspects) {
@@ -583,14 +583,14 @@ final class Tenure {
         public void start() {
             reload(() -> {
                 for (GroupReplica suspect : suspects) {
-                    if (ledger.tableOf(suspect.group()).isEmpty()) {
+                    if (records.tableOf(suspect.group()).isEmpty()) {
                         send(
                                 Address.storage(suspect.node()),
                                 new DropReplica(newCallId(), suspect.group()));
                     }
                 }
                 reloading = false;
-                ledger.finished();
+                records.finished();
             });
         }
 

@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.Ledger.Commit;
+import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.core.operations.tables.TableChanges;
 import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -29,7 +29,7 @@ final class UpdateTask extends ClientTask {
 
     @Override
     public void start() {
-        Optional<TableRecord> found = ledger().find(request.accountId(), request.tableName());
+        Optional<TableRecord> found = records().find(request.accountId(), request.tableName());
         if (found.isEmpty()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
@@ -43,7 +43,7 @@ final class UpdateTask extends ClientTask {
 
     private void decide(TableRecord before) {
         if (FeatureLevel.isAboutStreams(request.change())
-                && ledger().level() < FeatureLevel.STREAMS) {
+                && records().level() < FeatureLevel.STREAMS) {
             fail(FeatureLevel.NO_STREAMS_YET);
             return;
         }
@@ -63,9 +63,10 @@ final class UpdateTask extends ClientTask {
             write(before, wanted, switches);
             return;
         }
-        Places places = new Places(tenure().placement(), ledger().counters());
+        Places places = new Places(tenure().placement(), records().counters());
         TableDescriptor placed = places.withIndexes(wanted);
-        ledger().write(
+        records()
+                .write(
                         places.left(),
                         commit -> {
                             if (commit == Commit.DONE) {
@@ -84,7 +85,8 @@ final class UpdateTask extends ClientTask {
                         ? changed.redefined(tenure().wallMillis())
                         : changed;
         if (beginWriting()) {
-            ledger().replace(
+            records()
+                    .replace(
                             before,
                             after,
                             commit -> committed(commit, after, answered(table, after.table())));

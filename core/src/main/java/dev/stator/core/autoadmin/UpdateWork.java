@@ -53,7 +53,7 @@ final class UpdateWork implements Work {
     @Override
     public void advance() {
         boolean isSettled =
-                tenure.ledger().find(table).filter(TableRecord::isStreamSettled).isPresent();
+                tenure.records().find(table).filter(TableRecord::isStreamSettled).isPresent();
         if (!committing && announcement.isKnown() && isSettled) {
             committing = true;
             tenure.change(table, this::activated, () -> {});

@@ -1,12 +1,12 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.Ledger.Commit;
+import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.model.table.TableId;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** A change of a table that a work makes: to another record, or away with it. */
-final class WorkTask implements Ledger.Task {
+final class WorkTask implements TableRecords.Task {
     private final Tenure tenure;
     private final TableId table;
 
@@ -43,30 +43,30 @@ final class WorkTask implements Ledger.Task {
 
     @Override
     public void start() {
-        Optional<TableRecord> before = tenure.ledger().find(table);
+        Optional<TableRecord> before = tenure.records().find(table);
         Optional<TableRecord> after = before.flatMap(change);
         if (before.isEmpty() || after.isEmpty()) {
             end();
         } else if (removes) {
             remove(before.get());
         } else {
-            tenure.ledger().replace(before.get(), after.get(), c -> changed(c, after.get()));
+            tenure.records().replace(before.get(), after.get(), c -> changed(c, after.get()));
         }
     }
 
     private void remove(TableRecord record) {
         if (record.streams().isEmpty()) {
-            tenure.ledger().remove(record, this::removed);
+            tenure.records().remove(record, this::removed);
             return;
         }
-        tenure.ledger()
+        tenure.records()
                 .drop(
                         record,
                         commit -> {
                             if (commit == Commit.REFUSED) {
                                 removed(commit);
                             } else {
-                                tenure.ledger().remove(record, this::removed);
+                                tenure.records().remove(record, this::removed);
                             }
                         });
     }
@@ -91,7 +91,7 @@ final class WorkTask implements Ledger.Task {
 
     private void end() {
         done.run();
-        tenure.ledger().finished();
+        tenure.records().finished();
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.ScanEnd;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
@@ -45,7 +45,7 @@ public interface FeedHost {
      * Reads values of the store in the order of their keys, as {@link
      * dev.stator.core.partition.PartitionHost#scan} does.
      */
-    void scan(KeyRange range, Collector collector, ScanEnd end);
+    void scan(StoreRange range, Collector collector, ScanEnd end);
 
     /** The store has given a value that nobody can have written. */
     void corrupt(byte[] key, String detail);

@@ -1,5 +1,6 @@
 package dev.stator.core.changes;
 
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.changes.Propagator.Lag;
 import dev.stator.core.format.ChangeRecord;
 import dev.stator.core.format.Command.Change;
@@ -356,8 +357,7 @@ final class IndexFeed {
         Items items = new Items();
         long tableId = host.partition().tableId();
         host.scan(
-                new dev.stator.core.store.KeyRange(
-                        StoreKey.from(tableId, rest), StoreKey.toExclusive(tableId, rest)),
+                new StoreRange(StoreKey.from(tableId, rest), StoreKey.toExclusive(tableId, rest)),
                 items,
                 new Read(items) {
                     @Override

@@ -1,6 +1,7 @@
 package dev.stator.core.format;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.model.key.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
@@ -73,8 +74,8 @@ public final class StoreKey {
     }
 
     /** Where everything is that a replica keeps: items, entries, sizes, and its group's rows. */
-    public static List<KeyRange> allOf(ReplicaDescriptor replica) {
-        List<KeyRange> all = new ArrayList<>();
+    public static List<StoreRange> allOf(ReplicaDescriptor replica) {
+        List<StoreRange> all = new ArrayList<>();
         long tableId = replica.tableId();
         all.add(itemsOf(tableId, replica.range()));
         replica.localSchema()
@@ -97,7 +98,7 @@ public final class StoreKey {
     }
 
     /** The first store key that a range of the table may hold. */
-    public static byte[] from(long tableId, dev.stator.model.key.KeyRange range) {
+    public static byte[] from(long tableId, KeyRange range) {
         return of(tableId, range.from());
     }
 
@@ -105,7 +106,7 @@ public final class StoreKey {
      * The first store key above a range of the table: where the range has no end, that of the next
      * table.
      */
-    public static byte[] toExclusive(long tableId, dev.stator.model.key.KeyRange range) {
+    public static byte[] toExclusive(long tableId, KeyRange range) {
         PlacementKey to = range.to();
         if (to != null) {
             return of(tableId, to);
@@ -117,8 +118,8 @@ public final class StoreKey {
     }
 
     /** All store keys of a range of the table. */
-    public static KeyRange itemsOf(long tableId, dev.stator.model.key.KeyRange range) {
-        return new KeyRange(from(tableId, range), toExclusive(tableId, range));
+    public static StoreRange itemsOf(long tableId, KeyRange range) {
+        return new StoreRange(from(tableId, range), toExclusive(tableId, range));
     }
 
     /** The placement key in a store key. */
@@ -137,13 +138,13 @@ public final class StoreKey {
     private static final int END = 6;
 
     /** All rows of a group, the change records included. */
-    public static KeyRange rowsOf(GroupId group) {
-        return new KeyRange(row(group, CATALOG), row(group, END));
+    public static StoreRange rowsOf(GroupId group) {
+        return new StoreRange(row(group, CATALOG), row(group, END));
     }
 
     /** The rows that a leader must know before it evaluates anything: all but change records. */
-    public static KeyRange officeRowsOf(GroupId group) {
-        return new KeyRange(row(group, CATALOG), row(group, CHANGE));
+    public static StoreRange leadershipRowsOf(GroupId group) {
+        return new StoreRange(row(group, CATALOG), row(group, CHANGE));
     }
 
     public static byte[] catalog(GroupId group) {
@@ -169,8 +170,8 @@ public final class StoreKey {
     }
 
     /** The change records above one LSN, up to another one included. */
-    public static KeyRange changes(GroupId group, long afterLsn, long toLsn) {
-        return new KeyRange(change(group, afterLsn + 1), change(group, toLsn + 1));
+    public static StoreRange changes(GroupId group, long afterLsn, long toLsn) {
+        return new StoreRange(change(group, afterLsn + 1), change(group, toLsn + 1));
     }
 
     /** Where it is kept that an item expires at a time, in seconds since 1970. */
@@ -179,14 +180,14 @@ public final class StoreKey {
     }
 
     /** From this item on, in the order of their times, those that expire before another time. */
-    public static KeyRange expiries(GroupId group, Command.Expiry from, long toSeconds) {
-        return new KeyRange(
+    public static StoreRange expiries(GroupId group, Command.Expiry from, long toSeconds) {
+        return new StoreRange(
                 expiry(group, from.seconds(), from.key()), row(group, EXPIRY, toSeconds));
     }
 
     /** All that is kept of when items expire. */
-    public static KeyRange allExpiries(GroupId group) {
-        return new KeyRange(row(group, EXPIRY), row(group, END));
+    public static StoreRange allExpiries(GroupId group) {
+        return new StoreRange(row(group, EXPIRY), row(group, END));
     }
 
     /** How far the group's items were looked through for times at which they expire. */

@@ -2,7 +2,7 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.PartitionHost.Collector;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Contents;
 import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
@@ -56,7 +56,7 @@ final class Census {
     /** Reads the store. */
     interface Scanner {
         /** One of the two is called, on the owner's thread and not from within the call. */
-        void scan(KeyRange range, Collector collector, Runnable done, Consumer<String> damaged);
+        void scan(StoreRange range, Collector collector, Runnable done, Consumer<String> damaged);
     }
 
     /** A replica, as far as it can be counted. */
@@ -72,10 +72,10 @@ final class Census {
         long appliedLsn();
 
         /** Where its items are in the store. */
-        KeyRange items();
+        StoreRange items();
 
         /** Where the entries of its table's local secondary indexes are, by name. */
-        SequencedMap<String, KeyRange> localIndexes();
+        SequencedMap<String, StoreRange> localIndexes();
 
         /** The store holds what nobody can have written. */
         void damaged(String detail);
@@ -88,9 +88,9 @@ final class Census {
         private final Subject subject;
         private final long ballotRound;
         private final long fromLsn;
-        private final ArrayDeque<Map.Entry<String, KeyRange>> ahead;
+        private final ArrayDeque<Map.Entry<String, StoreRange>> ahead;
         private final SequencedMap<String, Contents> entries = new LinkedHashMap<>();
-        private KeyRange rest;
+        private StoreRange rest;
         private Contents present = Contents.NONE;
         private @Nullable Contents items;
         private boolean reading;
@@ -134,7 +134,7 @@ final class Census {
             }
             present = present.plus(page.contents);
             if (page.full()) {
-                rest = new KeyRange(KeyRange.after(page.lastKey), rest.to());
+                rest = new StoreRange(StoreRange.after(page.lastKey), rest.to());
                 return;
             }
             endPart();
@@ -148,7 +148,7 @@ final class Census {
             } else {
                 entries.put(ahead.removeFirst().getKey(), present);
             }
-            Map.Entry<String, KeyRange> following = ahead.peekFirst();
+            Map.Entry<String, StoreRange> following = ahead.peekFirst();
             if (following != null) {
                 rest = following.getValue();
                 present = Contents.NONE;

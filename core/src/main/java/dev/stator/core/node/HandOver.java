@@ -3,9 +3,9 @@ package dev.stator.core.node;
 import java.util.Collection;
 
 /**
- * How a node that is about to stop gives up its offices: each leader takes no more writes, resigns
- * when those under way are committed, and its replica then follows another one. So no outcome stays
- * unknown, and whoever asks here in between is told where to go.
+ * How a node that is about to stop gives up its leaderships: each leader takes no more writes,
+ * resigns when those under way are committed, and its replica then follows another one. So no
+ * outcome stays unknown, and whoever asks here in between is told where to go.
  */
 final class HandOver {
     private HandOver() {}

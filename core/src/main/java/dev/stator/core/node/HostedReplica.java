@@ -9,7 +9,7 @@ import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.partition.PartitionHost.Haste;
 import dev.stator.core.partition.UnappliableEntryException;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Address;
@@ -411,7 +411,7 @@ final class HostedReplica
 
     /**
      * While the store is far behind, no entries are taken for it, as if the message had been lost;
-     * the leader sends them again. But for what a leader needs to come into office: that one is
+     * the leader sends them again. But for what a leader needs to begin its leadership: that one is
      * followed, and as much as may be under way is taken.
      */
     private @Nullable GroupMessage withinBounds(GroupMessage message) {
@@ -669,7 +669,9 @@ final class HostedReplica
         shard.port()
                 .scanStore(
                         new ShardPort.StoreScan(
-                                new KeyRange(from, Objects.requireNonNull(to)), forward, collector),
+                                new StoreRange(from, Objects.requireNonNull(to)),
+                                forward,
+                                collector),
                         () -> {
                             shard.wake(this); // A new leader may know its indexes only now.
                             end.done();
@@ -780,13 +782,13 @@ final class HostedReplica
     }
 
     @Override
-    public KeyRange items() {
+    public StoreRange items() {
         return StoreKey.itemsOf(descriptor.tableId(), descriptor.range());
     }
 
     @Override
-    public SequencedMap<String, KeyRange> localIndexes() {
-        SequencedMap<String, KeyRange> ranges = new LinkedHashMap<>();
+    public SequencedMap<String, StoreRange> localIndexes() {
+        SequencedMap<String, StoreRange> ranges = new LinkedHashMap<>();
         List<SecondaryIndex.Local> indexes =
                 descriptor.localSchema().map(TableSchema::localIndexes).orElse(List.of());
         for (int place = 0; place < indexes.size(); place++) {

@@ -8,7 +8,7 @@ import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Haste;
 import dev.stator.core.partition.PartitionHost.ScanEnd;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.IndexMessage;
@@ -271,7 +271,7 @@ final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public void scan(KeyRange range, Collector collector, ScanEnd end) {
+    public void scan(StoreRange range, Collector collector, ScanEnd end) {
         replica.scan(range.from(), range.to(), true, collector, end);
     }
 

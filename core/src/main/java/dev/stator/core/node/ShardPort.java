@@ -3,7 +3,7 @@ package dev.stator.core.node;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Haste;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
 import dev.stator.model.table.TableId;
@@ -51,7 +51,7 @@ public interface ShardPort {
      *
      * @param forward from the range's start on, else from its end back
      */
-    record StoreScan(KeyRange range, boolean forward, Collector collector) {}
+    record StoreScan(StoreRange range, boolean forward, Collector collector) {}
 
     /**
      * Opens a consistent view of the store, which may lack batches that are still on their way to
@@ -154,8 +154,8 @@ public interface ShardPort {
 
     /**
      * For how many nanoseconds on end the store has not kept up, or has written nothing of what it
-     * was given. After {@code Timing.stallNanos} this node gives up every office: another one may
-     * do better, and groups that are only followed here can be what this store cannot bear.
+     * was given. After {@code Timing.stallNanos} this node gives up every leadership: another one
+     * may do better, and groups that are only followed here can be what this store cannot bear.
      */
     long storeBehindNanos();
 

@@ -1,7 +1,7 @@
 package dev.stator.core.node;
 
 import dev.stator.core.partition.PartitionHost.Collector;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
@@ -51,7 +51,7 @@ final class Snapshots {
         private final long id = nextId++;
         private final StoreView view;
         private final StorePosition position;
-        private final Deque<KeyRange> left = new ArrayDeque<>();
+        private final Deque<StoreRange> left = new ArrayDeque<>();
         private Message.@Nullable SnapshotChunk unanswered;
         private int nextIndex;
         private long sentAtNanos;
@@ -79,7 +79,7 @@ final class Snapshots {
         }
 
         private void readInto(ChunkCollector collector) {
-            KeyRange range = left.remove();
+            StoreRange range = left.remove();
             reading = true;
             view.scan(
                     new ShardPort.StoreScan(range, true, collector),
@@ -102,10 +102,10 @@ final class Snapshots {
                     });
         }
 
-        private void partRead(KeyRange range, ChunkCollector collector) {
+        private void partRead(StoreRange range, ChunkCollector collector) {
             if (collector.full) {
                 byte[] last = collector.writes.getLast().key();
-                left.addFirst(new KeyRange(KeyRange.after(last), range.to()));
+                left.addFirst(new StoreRange(StoreRange.after(last), range.to()));
             } else if (!left.isEmpty()) {
                 readInto(collector);
                 return;

@@ -508,7 +508,7 @@ public final class StorageShard {
         }
         leases.onTick(now, this::sendToNode);
         watchPeers();
-        watchOffices();
+        watchLeaderships();
         logs.onTick(replicas.values(), awake.onTick(now, port.mayLead()), now);
         checkpoints.onTick(now);
         snapshots.onTick();
@@ -519,7 +519,7 @@ public final class StorageShard {
      * Where the store has been behind for long, another node may do better; or none, for a while.
      * So it is where this node is not to lead.
      */
-    private void watchOffices() {
+    private void watchLeaderships() {
         long patienceNanos = setup.timing().stallNanos();
         boolean isToResign =
                 !port.mayLead()
@@ -576,7 +576,7 @@ public final class StorageShard {
         reports.tellNews();
     }
 
-    /** Gives up every office, so that others need not wait for leases to end. */
+    /** Gives up every leadership, so that others need not wait for leases to end. */
     public void resignAll(long now) {
         nowNanos = now;
         for (HostedReplica replica : replicas.values()) {

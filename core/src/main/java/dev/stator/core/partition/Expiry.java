@@ -9,7 +9,7 @@ import dev.stator.core.format.StoredItem;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.ScanEnd;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -219,8 +219,8 @@ final class Expiry {
             return;
         }
         FoundExpiries page = new FoundExpiries(wanted);
-        KeyRange items =
-                new KeyRange(
+        StoreRange items =
+                new StoreRange(
                         StoreKey.of(partition.tableId(), from),
                         StoreKey.toExclusive(partition.tableId(), partition.range()));
         scan(
@@ -307,7 +307,7 @@ final class Expiry {
     }
 
     private void count(long nowSeconds, long nowNanos, Runnable then) {
-        Optional<KeyRange> uncounted = backlog.uncounted(partition.group(), nowSeconds, nowNanos);
+        Optional<StoreRange> uncounted = backlog.uncounted(partition.group(), nowSeconds, nowNanos);
         if (uncounted.isEmpty()) {
             then.run();
             return;
@@ -403,7 +403,7 @@ final class Expiry {
 
     // ---- Reading
 
-    private void scan(KeyRange range, Page page, Runnable then) {
+    private void scan(StoreRange range, Page page, Runnable then) {
         long ofRun = run;
         busy = true;
         host.scan(

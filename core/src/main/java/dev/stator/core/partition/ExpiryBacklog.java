@@ -2,7 +2,7 @@ package dev.stator.core.partition;
 
 import dev.stator.core.format.Command.Expiry;
 import dev.stator.core.format.StoreKey;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ExpiryBacklog {
     }
 
     /** What may have expired and is to be counted now, if anything. */
-    Optional<KeyRange> uncounted(GroupId group, long nowSeconds, long nowNanos) {
+    Optional<StoreRange> uncounted(GroupId group, long nowSeconds, long nowNanos) {
         if (countedTo.seconds() >= nowSeconds || countAtNanos - nowNanos > 0) {
             return Optional.empty();
         }

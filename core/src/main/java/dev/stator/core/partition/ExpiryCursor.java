@@ -2,7 +2,7 @@ package dev.stator.core.partition;
 
 import dev.stator.core.format.Command.Expiry;
 import dev.stator.core.format.StoreKey;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.ArrayDeque;
@@ -55,7 +55,7 @@ final class ExpiryCursor {
     }
 
     /** A look begins, at what lies before the present second. */
-    KeyRange begin(GroupId group, long nowSeconds, long nowNanos) {
+    StoreRange begin(GroupId group, long nowSeconds, long nowNanos) {
         if (next.equals(OLDEST) || oldestAtNanos - nowNanos <= 0) {
             next = OLDEST;
             oldestAtNanos = nowNanos + OLDEST_EVERY_NANOS;

@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
@@ -79,9 +80,9 @@ public final class Partition {
     private final Expiry expiry;
 
     /** Whether this replica leads and has read what it must know for that. */
-    private boolean inOffice;
+    private boolean leadershipBegun;
 
-    private boolean takingOffice;
+    private boolean beginningToLead;
     private boolean trimming;
 
     /** Counts the times that this replica came to lead. */
@@ -195,7 +196,7 @@ public final class Partition {
     public void startLeading(long ballotStartLsn) {
         serving.start(ballotStartLsn);
         term++;
-        takeOffice();
+        prepareToLead();
     }
 
     /**
@@ -206,8 +207,8 @@ public final class Partition {
         if (serving.leading()) {
             serving.stop();
             term++;
-            inOffice = false;
-            takingOffice = false;
+            leadershipBegun = false;
+            beginningToLead = false;
             trimming = false;
             writes.abandon(state.maxDeleteMicros());
             ownCommands.abandon();
@@ -315,7 +316,7 @@ public final class Partition {
         reads.applied(lsn);
         ownCommands.applied(lsn);
         expiry.applied(lsn);
-        takeOffice();
+        prepareToLead();
     }
 
     // ---- Global secondary indexes
@@ -324,18 +325,18 @@ public final class Partition {
      * Reads what a leader must know, once the first entry of its ballot is applied. Few groups have
      * anything to read.
      */
-    private void takeOffice() {
-        if (inOffice || takingOffice || !serving.ready()) {
+    private void prepareToLead() {
+        if (leadershipBegun || beginningToLead || !serving.ready()) {
             return;
         }
         if (!state.records().ownRows()) {
-            beginOffice(new OfficeRows());
+            begleadershipBegun(new LeadershipRows());
             return;
         }
-        takingOffice = true;
+        beginningToLead = true;
         long ofTerm = term;
-        OfficeRows rows = new OfficeRows();
-        dev.stator.core.store.KeyRange range = StoreKey.officeRowsOf(descriptor.group());
+        LeadershipRows rows = new LeadershipRows();
+        StoreRange range = StoreKey.leadershipRowsOf(descriptor.group());
         host.scan(
                 range.from(),
                 range.to(),
@@ -345,8 +346,8 @@ public final class Partition {
                     @Override
                     public void done() {
                         if (ofTerm == term) {
-                            takingOffice = false;
-                            beginOffice(rows);
+                            beginningToLead = false;
+                            begleadershipBegun(rows);
                         }
                     }
 
@@ -355,20 +356,20 @@ public final class Partition {
                 });
     }
 
-    private void beginOffice(OfficeRows rows) {
+    private void begleadershipBegun(LeadershipRows rows) {
         PageCollector.Corrupt corrupt = rows.corrupt();
         if (corrupt != null) {
             host.corrupt(corrupt.key(), corrupt.detail());
             return;
         }
-        inOffice = true;
+        leadershipBegun = true;
         rules.load(rows.catalog());
         target.load(rows.positions());
-        writes.beginOffice(rows.prepared());
+        writes.begleadershipBegun(rows.prepared());
     }
 
     private void readVersion(Caller caller, PartitionRequest.ReadVersion read) {
-        PartitionResponse refusal = officeRefusal();
+        PartitionResponse refusal = leadershipRefusal();
         if (refusal == null) {
             refusal = writes.conflictOfRead(read.key());
         }
@@ -381,7 +382,7 @@ public final class Partition {
 
     /** Of a leader, all that is committed; else what the node has. */
     private void readChanges(Caller caller, PartitionRequest.ReadChanges read) {
-        PartitionResponse refusal = read.ofAnyNode() ? null : officeRefusal();
+        PartitionResponse refusal = read.ofAnyNode() ? null : leadershipRefusal();
         if (refusal != null) {
             host.answer(caller, refusal);
             return;
@@ -411,17 +412,17 @@ public final class Partition {
     }
 
     /** Null where this replica serves and knows what a leader must know. */
-    private @Nullable PartitionResponse officeRefusal() {
+    private @Nullable PartitionResponse leadershipRefusal() {
         PartitionResponse refusal = serving.refusal();
         if (refusal != null) {
             return refusal;
         }
-        return inOffice ? null : Refusals.NO_LEASE;
+        return leadershipBegun ? null : Refusals.NO_LEASE;
     }
 
     /** Null where this replica may evaluate the request. What is prepared can always be ended. */
     private @Nullable PartitionResponse refusalOf(PartitionRequest.OnItem<?> request) {
-        PartitionResponse refusal = officeRefusal();
+        PartitionResponse refusal = leadershipRefusal();
         if (refusal != null || request instanceof PartitionRequest.Finish) {
             return refusal;
         }
@@ -438,7 +439,7 @@ public final class Partition {
      *     take them now
      */
     public void defineTable(long version, TableDefinition definition, Runnable known) {
-        if (!inOffice || serving.refusal() != null || !rules.settled()) {
+        if (!leadershipBegun || serving.refusal() != null || !rules.settled()) {
             return;
         }
         if (rules.knows(version)) {
@@ -460,7 +461,7 @@ public final class Partition {
      * @param known called when there is a later shard than that; not where none can be made now
      */
     public void endShard(StreamBounds shard, long nextLsn, Runnable known) {
-        if (!inOffice || serving.refusal() != null || !rules.settled()) {
+        if (!leadershipBegun || serving.refusal() != null || !rules.settled()) {
             return;
         }
         Optional<TableCatalog> next = rules.withShardEnded(shard, nextLsn);
@@ -494,7 +495,7 @@ public final class Partition {
 
     /** What is known of the table, where this replica leads and knows it. */
     public Optional<TableCatalog> tableCatalog() {
-        return inOffice && serving.leading() ? rules.catalog() : Optional.empty();
+        return leadershipBegun && serving.leading() ? rules.catalog() : Optional.empty();
     }
 
     /** The last committed entry that this replica was given. */
@@ -509,7 +510,7 @@ public final class Partition {
 
     /** Removes change records that all indexes have taken, if this replica leads. */
     public void trimRecords(long upToLsn, long upToBytes) {
-        if (!inOffice || trimming || serving.refusal() != null) {
+        if (!leadershipBegun || trimming || serving.refusal() != null) {
             return;
         }
         trimming =
@@ -530,7 +531,7 @@ public final class Partition {
      *     taken here and now
      */
     public void takeChanges(TakeChanges piece, Consumer<Optional<FeedPosition>> answer) {
-        if (!inOffice || serving.refusal() != null) {
+        if (!leadershipBegun || serving.refusal() != null) {
             answer.accept(Optional.empty());
         } else {
             target.take(piece, answer);
@@ -563,7 +564,7 @@ public final class Partition {
         if (!serving.leading()) {
             return Long.MAX_VALUE;
         }
-        return inOffice && serving.refusal() == null
+        return leadershipBegun && serving.refusal() == null
                 ? expiry.advance(rules.catalog(), nowNanos)
                 : Expiry.LOOK_EVERY_NANOS;
     }

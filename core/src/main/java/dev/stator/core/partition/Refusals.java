@@ -11,7 +11,7 @@ final class Refusals {
     static final Unavailable NO_LEASE =
             new Unavailable("the leader is not ready or holds no lease");
     static final Unavailable LEADERSHIP_LOST =
-            new Unavailable("the leader lost its office before it could answer");
+            new Unavailable("the leader lost its leadership before it could answer");
     static final Unavailable TOO_FAR_BEHIND =
             new Unavailable("the replica has not heard from its leader lately");
     static final Unavailable NOT_PROPOSED =

@@ -1,10 +1,10 @@
 package dev.stator.core.store;
 
 /** Removes every item of a range. */
-public record RangeDelete(KeyRange range) {
+public record RangeDelete(StoreRange range) {
 
     /** Removes the keys from {@code from} (included) to {@code to} (excluded). */
     public RangeDelete(byte[] from, byte[] to) {
-        this(new KeyRange(from, to));
+        this(new StoreRange(from, to));
     }
 }

@@ -2,6 +2,7 @@ package dev.stator.core.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
@@ -471,7 +472,7 @@ final class IndexedTable {
             return before;
         }
 
-        /** The leader loses its office, and gets it again. */
+        /** The leader loses its leadership, and gets it again. */
         void electAgain() {
             leader().stopLeading();
             lead(leader());
@@ -570,7 +571,7 @@ final class IndexedTable {
             unstored.forEach(this::write);
             unstored.clear();
             partition.applied(takenLsn);
-            completeOfficeScan();
+            completeLeadershipScan();
         }
 
         private void write(StoreBatch batch) {
@@ -608,7 +609,7 @@ final class IndexedTable {
         }
 
         /** A new leader reads its rows at once. */
-        private void completeOfficeScan() {
+        private void completeLeadershipScan() {
             if (!group.equals(table) || partition.tableCatalog().isEmpty()) {
                 completeScans();
             }
@@ -655,11 +656,11 @@ final class IndexedTable {
             if (to == null) {
                 throw new AssertionError("a scan without an end");
             }
-            scan(new dev.stator.core.store.KeyRange(from, to), collector, end);
+            scan(new StoreRange(from, to), collector, end);
         }
 
         @Override
-        public void scan(dev.stator.core.store.KeyRange range, Collector collector, ScanEnd end) {
+        public void scan(StoreRange range, Collector collector, ScanEnd end) {
             scans.add(() -> {
                 for (var row : store.subMap(range.from(), range.to()).entrySet()) {
                     if (!collector.collect(row.getKey(), row.getValue())) {

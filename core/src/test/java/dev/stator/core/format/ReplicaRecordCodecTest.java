@@ -2,7 +2,8 @@ package dev.stator.core.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.model.key.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexKeySchema;
@@ -23,8 +24,7 @@ import java.util.SequencedMap;
 import org.junit.jupiter.api.Test;
 
 class ReplicaRecordCodecTest {
-    private static final dev.stator.model.key.KeyRange RANGE =
-            new dev.stator.model.key.KeyRange(PlacementKey.atHash(1L << 60), null);
+    private static final KeyRange RANGE = new KeyRange(PlacementKey.atHash(1L << 60), null);
 
     private static TableSchema schemaWithLocalIndexes() {
         KeyAttribute pk = new KeyAttribute("pk", ScalarType.S);
@@ -66,8 +66,8 @@ class ReplicaRecordCodecTest {
 
     @Test
     void allThatAReplicaKeepsIsInItsRanges() {
-        List<KeyRange> plain = StoreKey.allOf(replica(Optional.empty()));
-        List<KeyRange> indexed = StoreKey.allOf(replica(Optional.of(schemaWithLocalIndexes())));
+        List<StoreRange> plain = StoreKey.allOf(replica(Optional.empty()));
+        List<StoreRange> indexed = StoreKey.allOf(replica(Optional.of(schemaWithLocalIndexes())));
         assertThat(plain).hasSize(2);
         assertThat(indexed).hasSize(5);
         PlacementKey inside = PlacementKey.atHash(1L << 61);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.PartitionHost.Collector;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Contents;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.model.AttributeValue;
@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class CensusTest {
-    private static final KeyRange EVERYTHING = new KeyRange(new byte[0], new byte[] {(byte) 0xFF});
+    private static final StoreRange EVERYTHING =
+            new StoreRange(new byte[0], new byte[] {(byte) 0xFF});
 
     private static final byte[] ENTRIES = {(byte) 0xFF, 1};
     private static final byte[] ENTRIES_END = {(byte) 0xFF, 2};
@@ -42,7 +43,7 @@ class CensusTest {
 
         @Override
         public void scan(
-                KeyRange range, Collector collector, Runnable done, Consumer<String> failed) {
+                StoreRange range, Collector collector, Runnable done, Consumer<String> failed) {
             scans++;
             waiting.add(() -> {
                 if (damaged) {
@@ -65,7 +66,7 @@ class CensusTest {
         private boolean leads = true;
         private long ballotRound = 1;
         private long appliedLsn = 1;
-        private final SequencedMap<String, KeyRange> indexes = new LinkedHashMap<>();
+        private final SequencedMap<String, StoreRange> indexes = new LinkedHashMap<>();
         private final List<String> damage = new ArrayList<>();
 
         Group(long id) {
@@ -93,12 +94,12 @@ class CensusTest {
         }
 
         @Override
-        public KeyRange items() {
+        public StoreRange items() {
             return EVERYTHING;
         }
 
         @Override
-        public SequencedMap<String, KeyRange> localIndexes() {
+        public SequencedMap<String, StoreRange> localIndexes() {
             return indexes;
         }
 
@@ -226,13 +227,13 @@ class CensusTest {
     @Test
     void countsTheEntriesOfLocalIndexes() {
         Group group = group(3);
-        group.indexes.put("by-v", new KeyRange(ENTRIES, ENTRIES_END));
-        group.indexes.put("by-w", new KeyRange(ENTRIES_END, KeyRange.after(ENTRIES_END)));
+        group.indexes.put("by-v", new StoreRange(ENTRIES, ENTRIES_END));
+        group.indexes.put("by-w", new StoreRange(ENTRIES_END, StoreRange.after(ENTRIES_END)));
         put(1, item(1, 10));
         put(2, item(2, 10));
         Item entry = item(1, 2);
         byte[] value = StoredItem.of(entry, 1, ItemSize.of(entry)).bytes();
-        store.put(KeyRange.after(ENTRIES), value);
+        store.put(StoreRange.after(ENTRIES), value);
         pass(1);
         assertThat(census.nextCounted().groups()).isEmpty();
         pass(2);

@@ -173,7 +173,7 @@ class IndexTargetTest {
     }
 
     @Test
-    void whoLosesOfficeSaysThatNothingCanBeTold() {
+    void whoLosesLeadershipSaysThatNothingCanBeTold() {
         take(FeedPosition.START, AT_10, put("a", 1));
         leader.partition.stopLeading();
         assertThat(answers).containsExactly(Optional.empty());

@@ -486,7 +486,7 @@ class PartitionTest {
         assertThat(leader.call(putIf("a", 3, vIs(1)))).isInstanceOf(Written.class);
     }
 
-    // ---- Losing the office
+    // ---- Losing the leadership
 
     @Test
     void everyWaitingWriteIsAnsweredWhenLeadershipIsLost() {
@@ -525,7 +525,7 @@ class PartitionTest {
     }
 
     @Test
-    void aReadOfAnEarlierOfficeDoesNotDisturbTheNext() {
+    void aReadOfAnEarlierLeadershipDoesNotDisturbTheNext() {
         leader.send(put("a", 1));
         leader.partition.stopLeading();
         leader.lead();
@@ -637,7 +637,7 @@ class PartitionTest {
     }
 
     @Test
-    void aWriteIsAnsweredOnceWhereTheOfficeEndsBeforeTheStoreFindsDamage() {
+    void aWriteIsAnsweredOnceWhereTheLeadershipEndsBeforeTheStoreFindsDamage() {
         TestCaller write = leader.send(put("a", 1));
         leader.partition.close();
         host.reads.removeFirst().damaged().run();

@@ -219,7 +219,7 @@ class PreparedItemsTest {
     }
 
     @Test
-    void whoLosesItsOfficeWhileItReadsItsRowsReadsThemAgain() {
+    void whoLosesItsLeadershipWhileItReadsItsRowsReadsThemAgain() {
         leader.call(preparePut("a", 2));
         for (int i = 0; i < 2; i++) {
             leader.partition.stopLeading();

@@ -621,7 +621,7 @@ final class TransactedCluster {
     long preparedItems() {
         long count = 0;
         for (Replica replica : replicas) {
-            var rows = StoreKey.officeRowsOf(replica.descriptor.group());
+            var rows = StoreKey.leadershipRowsOf(replica.descriptor.group());
             count +=
                     replica.store.subMap(rows.from(), rows.to()).keySet().stream()
                             .filter(StoreKey::isPrepared)

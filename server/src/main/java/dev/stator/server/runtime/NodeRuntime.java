@@ -671,13 +671,13 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    /** Gives up the offices it holds, then stops. Returns when its files are closed. */
+    /** Gives up the leaderships it holds, then stops. Returns when its files are closed. */
     @Override
     public void close() {
         CountDownLatch resigned = new CountDownLatch(shards.size());
         shards.forEach(shard -> shard.resignAll(resigned::countDown));
         if (started && !ended.get() && !isDone(resigned, STOP_MILLIS_MAX)) {
-            LOG.warn("node {} stops without having given up its offices", plan.name());
+            LOG.warn("node {} stops without having given up its leaderships", plan.name());
         }
         if (ended.compareAndSet(false, true)) {
             stopParts();

@@ -162,8 +162,8 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     }
 
     /**
-     * Gives up all offices, so that others need not wait for leases to end; returns when that is
-     * said.
+     * Gives up all leaderships, so that others need not wait for leases to end; returns when that
+     * is said.
      */
     void resignAll(Runnable then) {
         loop.execute(() -> {

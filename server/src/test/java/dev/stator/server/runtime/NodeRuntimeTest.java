@@ -41,7 +41,7 @@ class NodeRuntimeTest {
     private static final Address ROUTER = new Address(new NodeId(0, 9), Address.Role.ROUTER, 0);
     private static final long WAIT_SECONDS_MAX = 30;
 
-    /** A little more than what a close waits for offices to be given up. */
+    /** A little more than what a close waits for leaderships to be given up. */
     private static final long RESIGNATION_MILLIS_MAX = 2_500;
 
     private final BlockingQueue<Envelope> toRouter = new LinkedBlockingQueue<>();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.node.StoreView;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
@@ -44,7 +44,7 @@ class ShardRunnerTest {
     private static final byte[] VALUE = {2, 3};
     private static final StoreBatch BATCH =
             new StoreBatch(GROUP.value(), 1, List.of(new StoreWrite.Put(KEY, VALUE)), List.of());
-    private static final KeyRange ALL = new KeyRange(new byte[] {0}, new byte[] {9});
+    private static final StoreRange ALL = new StoreRange(new byte[] {0}, new byte[] {9});
     private static final long WAIT_SECONDS_MAX = 60;
 
     private final MemoryPartitionStore store = new MemoryPartitionStore();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.partition.PartitionHost.Haste;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.Ballot;
@@ -453,12 +453,12 @@ class StoreLoopTest {
         }
 
         @Override
-        public void scan(KeyRange range, ItemVisitor visitor) throws IOException {
+        public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
             memory.scan(range, visitor);
         }
 
         @Override
-        public void scanReverse(KeyRange range, ItemVisitor visitor) throws IOException {
+        public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
             memory.scanReverse(range, visitor);
         }
     }

@@ -4,7 +4,7 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.NodeRole;
@@ -177,7 +177,7 @@ public final class AtRestChecker {
     }
 
     private Optional<String> strayRow(SimulatedNode node) {
-        TreeMap<byte[], KeyRange> parts = new TreeMap<>(Arrays::compareUnsigned);
+        TreeMap<byte[], StoreRange> parts = new TreeMap<>(Arrays::compareUnsigned);
         for (ReplicaDescriptor group : groups.values()) {
             StoreKey.allOf(group).forEach(part -> parts.put(part.from(), part));
         }
@@ -187,7 +187,7 @@ public final class AtRestChecker {
                     .scan(
                             SimulatedNode.WHOLE_STORE,
                             (key, _) -> {
-                                Map.Entry<byte[], KeyRange> part = parts.floorEntry(key);
+                                Map.Entry<byte[], StoreRange> part = parts.floorEntry(key);
                                 if (part == null
                                         || Arrays.compareUnsigned(key, part.getValue().to()) >= 0) {
                                     stray.add(Arrays.toString(key));

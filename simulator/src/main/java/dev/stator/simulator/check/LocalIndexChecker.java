@@ -3,7 +3,7 @@ package dev.stator.simulator.check;
 import dev.stator.core.format.SealedRow;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
@@ -114,7 +114,7 @@ public final class LocalIndexChecker {
             long prefix,
             BiConsumer<PlacementKey, byte[]> each)
             throws IOException {
-        KeyRange range = StoreKey.itemsOf(prefix, group.range());
+        StoreRange range = StoreKey.itemsOf(prefix, group.range());
         node.store()
                 .scan(
                         range,

@@ -2,7 +2,7 @@ package dev.stator.simulator.check;
 
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -126,7 +126,7 @@ public final class ReplicasEqualChecker {
         AppliedPosition position = node.store().appliedPositions().get(group.group().value());
         long[] countAndDigest = new long[2];
         try {
-            for (KeyRange range : StoreKey.allOf(group)) {
+            for (StoreRange range : StoreKey.allOf(group)) {
                 node.store()
                         .scan(
                                 range,

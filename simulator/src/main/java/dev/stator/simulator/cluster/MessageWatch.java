@@ -123,7 +123,7 @@ final class MessageWatch {
         switch (message) {
             case NodeMessage.Heartbeat heartbeat -> {
                 if (!heartbeat.ceded().isEmpty()) {
-                    happened(RareEvent.OFFICE_CEDED);
+                    happened(RareEvent.LEADERSHIP_CEDED);
                 }
             }
             case NodeMessage.HeartbeatAnswer answer -> {

@@ -1,10 +1,11 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.model.key.KeyRange;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.operations.api.ApiRequest;
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -65,10 +66,8 @@ public final class SimulatedNode {
     private static final long LAST_TABLE = Long.MAX_VALUE;
 
     /** From the first key to the last that a store may hold. */
-    public static final KeyRange WHOLE_STORE =
-            new KeyRange(
-                    new byte[0],
-                    StoreKey.toExclusive(LAST_TABLE, dev.stator.model.key.KeyRange.ALL));
+    public static final StoreRange WHOLE_STORE =
+            new StoreRange(new byte[0], StoreKey.toExclusive(LAST_TABLE, KeyRange.ALL));
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 

@@ -41,7 +41,7 @@ final class Hunt {
     private List<GroupId> bulkGroups = List.of();
 
     /** A member of a group that leads it. */
-    private record Office(SimulatedNode leader, GroupId group) {}
+    private record Leadership(SimulatedNode leader, GroupId group) {}
 
     Hunt(
             SimulatedCluster cluster,
@@ -63,31 +63,31 @@ final class Hunt {
     }
 
     void strike() {
-        List<Office> offices = new ArrayList<>();
+        List<Leadership> leaderships = new ArrayList<>();
         for (SimulatedNode node : cluster.nodes()) {
             for (ReplicaStatus replica : node.replicas()) {
                 if (replica.serves()) {
-                    offices.add(new Office(node, replica.group()));
+                    leaderships.add(new Leadership(node, replica.group()));
                 }
             }
         }
-        if (offices.isEmpty()) {
+        if (leaderships.isEmpty()) {
             return;
         }
-        Office office = offices.get(random.nextInt(offices.size()));
-        Optional<Office> bulk =
-                offices.stream()
+        Leadership leadership = leaderships.get(random.nextInt(leaderships.size()));
+        Optional<Leadership> bulk =
+                leaderships.stream()
                         .filter(held -> bulkGroups.contains(held.group()))
                         .max(Comparator.comparingLong(held -> lastLsn(held.leader(), held)));
         int choice = random.nextInt(10);
         if (bulk.isPresent() && choice < 5) {
             straggle(bulk.get(), choice < 2);
         } else if (choice < 7) {
-            huntLeaders(office, 2 + random.nextInt(4));
+            huntLeaders(leadership, 2 + random.nextInt(4));
         } else if (choice < 9 || !swarm.brings(Fault.CLOCK)) {
-            restartSupporter(office);
+            restartSupporter(leadership);
         } else {
-            raceAtTheBound(office);
+            raceAtTheBound(leadership);
         }
     }
 
@@ -140,33 +140,33 @@ final class Hunt {
      * on, while the one before comes back: so that logs end in what only one has, each in a ballot
      * of its own, and the next leader has to choose.
      */
-    private void huntLeaders(Office office, int turns) {
-        simulation.note("the leaders of " + office.group() + " are hunted");
+    private void huntLeaders(Leadership leadership, int turns) {
+        simulation.note("the leaders of " + leadership.group() + " are hunted");
         await(
                 500 * MILLIS,
-                () -> is(office.leader(), office.group(), Hunt::hasWritesUnderWay),
-                () -> takeAway(office, turns),
-                () -> takeAway(office, turns));
+                () -> is(leadership.leader(), leadership.group(), Hunt::hasWritesUnderWay),
+                () -> takeAway(leadership, turns),
+                () -> takeAway(leadership, turns));
     }
 
     private static boolean hasWritesUnderWay(ReplicaStatus replica) {
         return replica.lastLsn() - replica.committedLsn() >= 3;
     }
 
-    private void takeAway(Office office, int turnsLeft) {
+    private void takeAway(Leadership leadership, int turnsLeft) {
         simulation.happened(RareEvent.LEADER_HUNTED);
-        SimulatedNetwork.Cut cut = cutOff(office);
+        SimulatedNetwork.Cut cut = cutOff(leadership);
         if (random.nextInt(4) == 0) {
-            machines.kill(office.leader(), 300);
+            machines.kill(leadership.leader(), 300);
         }
         List<SimulatedNode> others = new ArrayList<>(cluster.nodes());
-        others.remove(office.leader());
+        others.remove(leadership.leader());
         SimulatedNode[] successor = new SimulatedNode[1];
         await(
                 4_000 * MILLIS,
                 () -> {
                     for (SimulatedNode other : others) {
-                        if (is(other, office.group(), ReplicaStatus::leads)) {
+                        if (is(other, leadership.group(), ReplicaStatus::leads)) {
                             successor[0] = other;
                         }
                     }
@@ -179,7 +179,7 @@ final class Hunt {
                                     cut.mend();
                                     if (turnsLeft > 1) {
                                         takeAway(
-                                                new Office(successor[0], office.group()),
+                                                new Leadership(successor[0], leadership.group()),
                                                 turnsLeft - 1);
                                     }
                                 }),
@@ -190,14 +190,14 @@ final class Hunt {
      * From all machines, or where there are others from the members of its group alone: so that it
      * still reaches those that were members, or are about to be.
      */
-    private SimulatedNetwork.Cut cutOff(Office office) {
-        Optional<ReplicaStatus> replica = replica(office.leader(), office.group());
+    private SimulatedNetwork.Cut cutOff(Leadership leadership) {
+        Optional<ReplicaStatus> replica = replica(leadership.leader(), leadership.group());
         if (replica.isEmpty() || cluster.nodes().size() <= MEMBERS || random.nextInt(3) == 0) {
-            return partitions.cutOff(office.leader());
+            return partitions.cutOff(leadership.leader());
         }
         simulation.happened(RareEvent.CUT_FROM_MEMBERS);
         return partitions.cutOff(
-                office.leader(),
+                leadership.leader(),
                 replica.get().configuration().members().stream()
                         .map(member -> cluster.node(member.node()))
                         .toList());
@@ -210,24 +210,25 @@ final class Hunt {
      * rests on the other one alone; then from that one, too, which restarts at that moment and has
      * forgotten what it granted.
      */
-    private void restartSupporter(Office office) {
+    private void restartSupporter(Leadership leadership) {
         List<SimulatedNode> followers = new ArrayList<>(cluster.nodes());
-        followers.remove(office.leader());
+        followers.remove(leadership.leader());
         SimulatedNode doubter = followers.remove(random.nextInt(followers.size()));
         SimulatedNode supporter = followers.getFirst();
         SimulatedNetwork.Cut cut = cluster.network().cut();
-        cut.link(office.leader().id(), doubter.id()).link(doubter.id(), office.leader().id());
+        cut.link(leadership.leader().id(), doubter.id())
+                .link(doubter.id(), leadership.leader().id());
         simulation.note(
                 "%s is cut off from %s, and then from %s, which restarts"
-                        .formatted(office.leader().name(), doubter.name(), supporter.name()));
+                        .formatted(leadership.leader().name(), doubter.name(), supporter.name()));
         long leaseMillis = cluster.setup().timing().leaseNanos() / MILLIS;
         simulation.after(
                 (leaseMillis * 11 / 10 + random.nextLong(600)) * MILLIS,
                 () -> {
                     if (active.getAsBoolean()) {
                         simulation.happened(RareEvent.SUPPORTER_RESTARTED);
-                        cut.link(office.leader().id(), supporter.id())
-                                .link(supporter.id(), office.leader().id());
+                        cut.link(leadership.leader().id(), supporter.id())
+                                .link(supporter.id(), leadership.leader().id());
                         machines.kill(supporter, random.nextInt(3) == 0 ? 600 : 60);
                         later(3_000, cut::mend);
                     } else {
@@ -241,7 +242,7 @@ final class Hunt {
      * are as fast as can be, and the leader is cut off: its lease and those that were granted end
      * as close together as they ever do.
      */
-    private void raceAtTheBound(Office office) {
+    private void raceAtTheBound(Leadership leadership) {
         double bound = cluster.setup().timing().driftPpm() / 1e6;
         NodeConditions fast =
                 swarm.usual()
@@ -249,15 +250,15 @@ final class Hunt {
                         .withSync(Latency.micros(1, 20))
                         .withApply(Latency.micros(5, 50));
         for (SimulatedNode node : cluster.nodes()) {
-            node.clock().setRate(node == office.leader() ? 1 - bound : 1 + bound);
+            node.clock().setRate(node == leadership.leader() ? 1 - bound : 1 + bound);
             node.setConditions(fast);
         }
         simulation.happened(RareEvent.CLOCK_AT_THE_BOUND);
-        simulation.note(office.leader().name() + " is slow by the bound, and will be cut off");
+        simulation.note(leadership.leader().name() + " is slow by the bound, and will be cut off");
         later(
                 700,
                 () -> {
-                    SimulatedNetwork.Cut cut = partitions.cutOff(office.leader());
+                    SimulatedNetwork.Cut cut = partitions.cutOff(leadership.leader());
                     simulation.after(
                             2_000 * MILLIS,
                             () -> {
@@ -298,21 +299,21 @@ final class Hunt {
      * message, or by more than the log keeps for it. In the first case the leader goes when it
      * comes back; in the second it needs a snapshot, and crashes in the midst of it.
      */
-    private void straggle(Office office, boolean beyondLog) {
-        SimulatedNode straggler = after(office.leader());
+    private void straggle(Leadership leadership, boolean beyondLog) {
+        SimulatedNode straggler = after(leadership.leader());
         SimulatedNetwork.Cut cut = partitions.cutOff(straggler);
-        simulation.note(straggler.name() + " is cut off until it lags in " + office.group());
+        simulation.note(straggler.name() + " is cut off until it lags in " + leadership.group());
         int behind = beyondLog ? 100 : 8;
         await(
                 (beyondLog ? 12_000 : 5_000) * MILLIS,
-                () -> lag(office, straggler) >= behind,
+                () -> lag(leadership, straggler) >= behind,
                 () -> {
                     if (beyondLog) {
                         cut.mend();
-                        crashInSnapshot(office, straggler);
+                        crashInSnapshot(leadership, straggler);
                     } else {
                         simulation.happened(RareEvent.LEADER_HUNTED);
-                        SimulatedNetwork.Cut next = partitions.cutOff(office.leader());
+                        SimulatedNetwork.Cut next = partitions.cutOff(leadership.leader());
                         cut.mend();
                         later(4_000, next::mend);
                     }
@@ -320,18 +321,18 @@ final class Hunt {
                 cut::mend);
     }
 
-    private long lag(Office office, SimulatedNode straggler) {
-        return lastLsn(office.leader(), office) - lastLsn(straggler, office);
+    private long lag(Leadership leadership, SimulatedNode straggler) {
+        return lastLsn(leadership.leader(), leadership) - lastLsn(straggler, leadership);
     }
 
-    private long lastLsn(SimulatedNode node, Office office) {
-        return replica(node, office.group()).map(ReplicaStatus::lastLsn).orElse(0L);
+    private long lastLsn(SimulatedNode node, Leadership leadership) {
+        return replica(node, leadership.group()).map(ReplicaStatus::lastLsn).orElse(0L);
     }
 
-    private void crashInSnapshot(Office office, SimulatedNode straggler) {
+    private void crashInSnapshot(Leadership leadership, SimulatedNode straggler) {
         await(
                 4_000 * MILLIS,
-                () -> straggler.isVoid(office.group()),
+                () -> straggler.isVoid(leadership.group()),
                 () -> later(20, () -> machines.kill(straggler, 500)),
                 () -> {});
     }

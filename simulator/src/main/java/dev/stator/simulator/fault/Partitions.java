@@ -136,8 +136,8 @@ final class Partitions {
 
     /**
      * Cuts off one machine after the other, each for about as long as it takes the others to elect
-     * a leader: so that leaders lose their offices with entries which nobody else has, and their
-     * successors soon after them.
+     * a leader: so that leaders lose their leaderships with entries which nobody else has, and
+     * their successors soon after them.
      */
     private void roll() {
         long millis = 900 + random.nextLong(1_600);

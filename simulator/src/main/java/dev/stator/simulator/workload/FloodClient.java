@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
- * A client that adds to a counter many times at once, so that a leader which loses its office has
- * many entries under way, each evaluated on the one before. Only sums are checked of these
+ * A client that adds to a counter many times at once, so that a leader which loses its leadership
+ * has many entries under way, each evaluated on the one before. Only sums are checked of these
  * counters, and that each entry was evaluated on its prefix: too much is concurrent to look for an
  * order.
  */

@@ -1,6 +1,6 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
@@ -166,7 +166,7 @@ public final class MemoryPartitionStore implements PartitionStore {
     }
 
     @Override
-    public void scan(KeyRange range, ItemVisitor visitor) throws IOException {
+    public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try {
             current.items.forEach(range, checking(visitor));
@@ -176,7 +176,7 @@ public final class MemoryPartitionStore implements PartitionStore {
     }
 
     @Override
-    public void scanReverse(KeyRange range, ItemVisitor visitor) throws IOException {
+    public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try {
             current.items.forEachReverse(range, checking(visitor));
@@ -264,7 +264,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         }
 
         @Override
-        public void scan(KeyRange range, ItemVisitor visitor) throws IOException {
+        public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try {
                 state.items.forEach(range, checking(visitor));
@@ -274,7 +274,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         }
 
         @Override
-        public void scanReverse(KeyRange range, ItemVisitor visitor) throws IOException {
+        public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try {
                 state.items.forEachReverse(range, checking(visitor));

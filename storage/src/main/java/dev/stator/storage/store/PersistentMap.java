@@ -1,6 +1,6 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -57,18 +57,18 @@ final class PersistentMap<V> {
     }
 
     PersistentMap<V> without(byte[] key) {
-        return new PersistentMap<>(merge(below(root, key), from(root, KeyRange.after(key))));
+        return new PersistentMap<>(merge(below(root, key), from(root, StoreRange.after(key))));
     }
 
-    PersistentMap<V> without(KeyRange range) {
+    PersistentMap<V> without(StoreRange range) {
         return new PersistentMap<>(merge(below(root, range.from()), from(root, range.to())));
     }
 
-    <E extends Exception> void forEach(KeyRange range, Visitor<V, E> visitor) throws E {
+    <E extends Exception> void forEach(StoreRange range, Visitor<V, E> visitor) throws E {
         ascend(root, range, visitor);
     }
 
-    <E extends Exception> void forEachReverse(KeyRange range, Visitor<V, E> visitor) throws E {
+    <E extends Exception> void forEachReverse(StoreRange range, Visitor<V, E> visitor) throws E {
         descend(root, range, visitor);
     }
 
@@ -78,7 +78,7 @@ final class PersistentMap<V> {
     }
 
     private static <V, E extends Exception> boolean ascend(
-            @Nullable Node<V> node, @Nullable KeyRange range, Visitor<V, E> visitor) throws E {
+            @Nullable Node<V> node, @Nullable StoreRange range, Visitor<V, E> visitor) throws E {
         if (node == null) {
             return true;
         }
@@ -94,7 +94,7 @@ final class PersistentMap<V> {
     }
 
     private static <V, E extends Exception> boolean descend(
-            @Nullable Node<V> node, KeyRange range, Visitor<V, E> visitor) throws E {
+            @Nullable Node<V> node, StoreRange range, Visitor<V, E> visitor) throws E {
         if (node == null) {
             return true;
         }

@@ -1,6 +1,6 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.storage.disk.FileDisk;
 import java.io.IOException;
@@ -183,7 +183,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
-    public void scan(KeyRange range, ItemVisitor visitor) throws IOException {
+    public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
         try {
             enter().scan(range, visitor);
         } finally {
@@ -192,7 +192,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
-    public void scanReverse(KeyRange range, ItemVisitor visitor) throws IOException {
+    public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
         try {
             enter().scanReverse(range, visitor);
         } finally {

@@ -1,6 +1,6 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
@@ -259,7 +259,7 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
-    public void scan(KeyRange range, ItemVisitor visitor) throws IOException {
+    public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = new ReadOptions()) {
             ascend(range, options, visitor);
@@ -269,7 +269,7 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
-    public void scanReverse(KeyRange range, ItemVisitor visitor) throws IOException {
+    public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = new ReadOptions()) {
             descend(range, options, visitor);
@@ -278,7 +278,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private void ascend(KeyRange range, ReadOptions options, ItemVisitor visitor)
+    private void ascend(StoreRange range, ReadOptions options, ItemVisitor visitor)
             throws IOException {
         if (range.isEmpty()) {
             return;
@@ -296,7 +296,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private void descend(KeyRange range, ReadOptions options, ItemVisitor visitor)
+    private void descend(StoreRange range, ReadOptions options, ItemVisitor visitor)
             throws IOException {
         if (range.isEmpty()) {
             return;
@@ -462,7 +462,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
 
         @Override
-        public void scan(KeyRange range, ItemVisitor visitor) throws IOException {
+        public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
                 ascend(range, options, visitor);
@@ -472,7 +472,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
 
         @Override
-        public void scanReverse(KeyRange range, ItemVisitor visitor) throws IOException {
+        public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
                 descend(range, options, visitor);

@@ -1,6 +1,6 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +17,8 @@ public interface StoreReader {
     byte @Nullable [] get(byte[] key) throws IOException;
 
     /** Visits the items of a range from its start on. */
-    void scan(KeyRange range, ItemVisitor visitor) throws IOException;
+    void scan(StoreRange range, ItemVisitor visitor) throws IOException;
 
     /** Visits the items of a range from its end back. */
-    void scanReverse(KeyRange range, ItemVisitor visitor) throws IOException;
+    void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException;
 }

@@ -3,7 +3,7 @@ package dev.stator.storage.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What every store does. */
 abstract class PartitionStoreContractTest {
-    private static final KeyRange ALL = range("", "\u007f");
+    private static final StoreRange ALL = range("", "\u007f");
 
     @TempDir Path directory;
 
@@ -146,7 +146,7 @@ abstract class PartitionStoreContractTest {
             write(1, 1, new StoreWrite.Put(key, new byte[0]));
         }
         List<byte[]> visited = new ArrayList<>();
-        KeyRange all = new KeyRange(new byte[0], new byte[] {(byte) 0xff, (byte) 0xff});
+        StoreRange all = new StoreRange(new byte[0], new byte[] {(byte) 0xff, (byte) 0xff});
         store().scan(all, (key, value) -> visited.add(key));
         assertThat(visited).containsExactly(lowest, low, middle, high);
     }
@@ -162,7 +162,8 @@ abstract class PartitionStoreContractTest {
         assertThat(scanReverse(range("b", "b"))).isEmpty();
         assertThat(scan(range("x", "z"))).isEmpty();
         assertThat(scanReverse(range("0", "1"))).isEmpty();
-        assertThat(scan(new KeyRange(KeyRange.after(key("b")), key("c")))).containsExactly("ba=3");
+        assertThat(scan(new StoreRange(StoreRange.after(key("b")), key("c"))))
+                .containsExactly("ba=3");
     }
 
     @Test
@@ -430,7 +431,7 @@ abstract class PartitionStoreContractTest {
             scan(ALL).forEach(item -> model.put(item.split("=", 2)[0], item.split("=", 2)[1]));
             for (int step = 0; step < 200; step++) {
                 randomWrite(random, model);
-                KeyRange range = randomRange(random);
+                StoreRange range = randomRange(random);
                 List<String> expected = new ArrayList<>();
                 model.subMap(text(range.from()), text(range.to()))
                         .forEach((key, value) -> expected.add(key + "=" + value));
@@ -448,7 +449,7 @@ abstract class PartitionStoreContractTest {
         List<StoreWrite> writes = new ArrayList<>();
         List<RangeDelete> deletes = new ArrayList<>();
         if (random.nextInt(10) == 0) {
-            KeyRange range = randomRange(random);
+            StoreRange range = randomRange(random);
             deletes.add(new RangeDelete(range));
             model.subMap(text(range.from()), text(range.to())).clear();
         }
@@ -470,12 +471,12 @@ abstract class PartitionStoreContractTest {
         return Integer.toString(random.nextInt(400), 7);
     }
 
-    private static KeyRange randomRange(SplittableRandom random) {
+    private static StoreRange randomRange(SplittableRandom random) {
         byte[] one = key(randomKey(random));
         byte[] other = key(randomKey(random));
         return Arrays.compareUnsigned(one, other) <= 0
-                ? new KeyRange(one, other)
-                : new KeyRange(other, one);
+                ? new StoreRange(one, other)
+                : new StoreRange(other, one);
     }
 
     private void write(long group, long lsn, StoreWrite... writes) throws IOException {
@@ -499,13 +500,13 @@ abstract class PartitionStoreContractTest {
         return value == null ? null : text(value);
     }
 
-    private List<String> scan(KeyRange range) throws IOException {
+    private List<String> scan(StoreRange range) throws IOException {
         List<String> items = new ArrayList<>();
         store().scan(range, (key, value) -> items.add(text(key) + "=" + text(value)));
         return items;
     }
 
-    private List<String> scanReverse(KeyRange range) throws IOException {
+    private List<String> scanReverse(StoreRange range) throws IOException {
         List<String> items = new ArrayList<>();
         store().scanReverse(range, (key, value) -> items.add(text(key) + "=" + text(value)));
         return items;
@@ -517,8 +518,8 @@ abstract class PartitionStoreContractTest {
         return lsns;
     }
 
-    static KeyRange range(String from, String to) {
-        return new KeyRange(key(from), key(to));
+    static StoreRange range(String from, String to) {
+        return new StoreRange(key(from), key(to));
     }
 
     static byte[] key(String text) {

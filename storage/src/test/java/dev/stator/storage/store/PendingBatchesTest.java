@@ -2,7 +2,7 @@ package dev.stator.storage.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
@@ -18,7 +18,7 @@ class PendingBatchesTest {
     private static final int HISTORIES = 400;
     private static final int GROUPS = 3;
     private static final int KEYS_OF_A_GROUP = 6;
-    private static final KeyRange ALL = new KeyRange(new byte[0], new byte[] {(byte) 0xFF});
+    private static final StoreRange ALL = new StoreRange(new byte[0], new byte[] {(byte) 0xFF});
 
     private final PendingBatches pending = new PendingBatches();
 

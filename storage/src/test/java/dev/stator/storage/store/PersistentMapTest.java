@@ -2,7 +2,7 @@ package dev.stator.storage.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.store.KeyRange;
+import dev.stator.core.store.StoreRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ class PersistentMapTest {
     void changesLeaveOlderMapsAsTheyWere() {
         PersistentMap<byte[]> one = PersistentMap.<byte[]>empty().with(key(1), key(1));
         PersistentMap<byte[]> two = one.with(key(1), key(7)).with(key(2), key(2));
-        PersistentMap<byte[]> none = two.without(new KeyRange(key(0), key(9)));
+        PersistentMap<byte[]> none = two.without(new StoreRange(key(0), key(9)));
         assertThat(one.get(key(1))).isEqualTo(key(1));
         assertThat(one.size()).isEqualTo(1);
         assertThat(two.get(key(1))).isEqualTo(key(7));
@@ -34,7 +34,7 @@ class PersistentMapTest {
                 switch (random.nextInt(40)) {
                     case 0 -> {
                         int end = at + random.nextInt(200);
-                        map = map.without(new KeyRange(key(at - 100), key(end)));
+                        map = map.without(new StoreRange(key(at - 100), key(end)));
                         model.subSet(at - 100, end).clear();
                     }
                     case 1, 2, 3, 4, 5 -> {

@@ -7,8 +7,8 @@ import dev.stator.replication.NodeMessage.GroupBallot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What must end together with something else: campaigns, and terms of office. */
-class OfficeTest extends OneMember {
+/** What must end together with something else: campaigns, and leaderships. */
+class LeadershipEndTest extends OneMember {
     private static GroupMessage.Promise promise(Ballot ballot) {
         return new GroupMessage.Promise(ballot, 0, Ballot.NONE, 0);
     }
@@ -140,7 +140,7 @@ class OfficeTest extends OneMember {
         member.group.handOver(now);
         assertThat(member.group.leads()).isFalse();
         assertThat(member.group.leaderBallot()).isEqualTo(Ballot.NONE);
-        assertThat(member.officesLost).isOne();
+        assertThat(member.leadershipsLost).isOne();
     }
 
     /** The word that it sent at once may be lost. */

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The rows that a leader must know before it evaluates anything, as they are read. */
-final class OfficeRows implements PartitionHost.Collector {
+final class LeadershipRows implements PartitionHost.Collector {
     private final Map<GroupId, FeedPosition> positions = new TreeMap<>();
     private final List<Command.Prepared> prepared = new ArrayList<>();
     private @Nullable TableCatalog catalog;

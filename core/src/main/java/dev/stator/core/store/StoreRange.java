@@ -6,9 +6,9 @@ import java.util.Arrays;
  * The keys from {@code from} (included) to {@code to} (excluded), ordered as unsigned bytes with
  * the shorter prefix first. The arrays belong to the range: nobody changes them afterwards.
  */
-public record KeyRange(byte[] from, byte[] to) {
+public record StoreRange(byte[] from, byte[] to) {
 
-    public KeyRange {
+    public StoreRange {
         if (Arrays.compareUnsigned(from, to) > 0) {
             throw new IllegalArgumentException("a range must not end before it starts");
         }

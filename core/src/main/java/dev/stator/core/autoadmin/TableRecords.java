@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * condition holds once at most; only one that creates is not, because its condition holds again
  * once the table was deleted.
  */
-final class Ledger {
+final class TableRecords {
     /** Between attempts at what the system group did not do. */
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -121,7 +121,8 @@ final class Ledger {
      * @param writer names this auto-admin in this term
      * @param founders the nodes that the cluster began with
      */
-    Ledger(String writer, SystemPartition partition, Agenda agenda, List<ClusterNode> founders) {
+    TableRecords(
+            String writer, SystemPartition partition, Agenda agenda, List<ClusterNode> founders) {
         this.writer = writer;
         this.partition = partition;
         this.agenda = agenda;
