@@ -330,7 +330,7 @@ public final class Partition {
             return;
         }
         if (!state.records().ownRows()) {
-            begleadershipBegun(new LeadershipRows());
+            beginLeadership(new LeadershipRows());
             return;
         }
         beginningToLead = true;
@@ -347,7 +347,7 @@ public final class Partition {
                     public void done() {
                         if (ofTerm == term) {
                             beginningToLead = false;
-                            begleadershipBegun(rows);
+                            beginLeadership(rows);
                         }
                     }
 
@@ -356,7 +356,7 @@ public final class Partition {
                 });
     }
 
-    private void begleadershipBegun(LeadershipRows rows) {
+    private void beginLeadership(LeadershipRows rows) {
         PageCollector.Corrupt corrupt = rows.corrupt();
         if (corrupt != null) {
             host.corrupt(corrupt.key(), corrupt.detail());
@@ -365,7 +365,7 @@ public final class Partition {
         leadershipBegun = true;
         rules.load(rows.catalog());
         target.load(rows.positions());
-        writes.begleadershipBegun(rows.prepared());
+        writes.beginLeadership(rows.prepared());
     }
 
     private void readVersion(Caller caller, PartitionRequest.ReadVersion read) {

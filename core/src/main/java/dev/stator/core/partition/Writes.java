@@ -97,7 +97,7 @@ final class Writes {
     }
 
     /** This replica has read its group's rows. */
-    void begleadershipBegun(List<Command.Prepared> found) {
+    void beginLeadership(List<Command.Prepared> found) {
         prepared.load(found, host.wallClockMillis());
     }
 
