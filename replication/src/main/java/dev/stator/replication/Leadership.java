@@ -44,7 +44,7 @@ final class Leadership {
     private long selfMatchLsn;
     private long persistedToLsn;
     private long uncommittedBytes;
-    private long appliedLsn;
+
     private long progressAtNanos;
 
     /**
@@ -535,14 +535,6 @@ final class Leadership {
         return electorate.grantsLease(nowNanos);
     }
 
-    boolean hasAppliedAll() {
-        return appliedLsn >= ballotStartLsn;
-    }
-
-    void onApplied(long lsn) {
-        appliedLsn = Math.max(appliedLsn, lsn);
-    }
-
     // ---- Time
 
     /**
@@ -564,8 +556,7 @@ final class Leadership {
         advanceChange(nowNanos);
         boolean busy =
                 !change.isDone(configuration())
-                        || acceptor.committedLsn() < acceptor.log().lastLsn()
-                        || appliedLsn < acceptor.committedLsn();
+                        || acceptor.committedLsn() < acceptor.log().lastLsn();
         long idleNanos = busy ? 0 : Math.min(retention.idleNanos(), tellDismissed(nowNanos));
         for (Progress follower : followers.values()) {
             idleNanos = Math.min(idleNanos, attend(follower, nowNanos));

@@ -185,9 +185,9 @@ public final class ReplicationGroup {
         return acceptor.log().entry(lsn);
     }
 
-    /** Whether this replica may answer consistent reads and evaluate writes at this moment. */
-    public boolean serves(long nowNanos) {
-        return leadership != null && leadership.hasAppliedAll() && leadership.holdsLease(nowNanos);
+    /** Whether this replica leads, and nobody else can at this moment. */
+    public boolean holdsLease(long nowNanos) {
+        return leadership != null && leadership.holdsLease(nowNanos);
     }
 
     /** Whether a leader, this replica included, is known and was heard within a lease. */
@@ -281,13 +281,6 @@ public final class ReplicationGroup {
         while (toSelf != null) {
             onMessage(leases.self(), toSelf, nowNanos);
             toSelf = acceptor.nextDurableToSelf();
-        }
-        checkLeadership();
-    }
-
-    public void onApplied(long lsn) {
-        if (leadership != null) {
-            leadership.onApplied(lsn);
         }
         checkLeadership();
     }
@@ -576,9 +569,7 @@ public final class ReplicationGroup {
             acceptor.sendWhenDurable(from, acceptor.promiseMessage()); // A repeated question.
             return;
         }
-        boolean bound =
-                acceptor.boundByLease(from, nowNanos)
-                        || (leadership != null && leadership.holdsLease(nowNanos));
+        boolean bound = acceptor.boundByLease(from, nowNanos) || holdsLease(nowNanos);
         if (bound || !ballot.isAbove(acceptor.promised())) {
             port.send(from, new GroupMessage.Refusal(ballot, acceptor.promised(), bound));
             return;

@@ -108,16 +108,18 @@ final class GroupCluster {
     private void checkOneServes() {
         int serving = 0;
         for (SimulatedNode node : nodes) {
-            if (node.takesPart() && node.group().serves(node.clock())) {
+            if (node.takesPart() && node.group().holdsLease(node.clock())) {
                 serving++;
             }
         }
-        assertThat(serving).as("members that serve at " + nowNanos).isLessThanOrEqualTo(1);
+        assertThat(serving).as("members that hold a lease at " + nowNanos).isLessThanOrEqualTo(1);
     }
 
     @Nullable SimulatedNode serving() {
         for (SimulatedNode node : nodes) {
-            if (node.takesPart() && node.group().serves(node.clock())) {
+            if (node.takesPart()
+                    && node.group().holdsLease(node.clock())
+                    && node.appliedLsn >= node.ballotStartLsn) {
                 return node;
             }
         }
@@ -177,6 +179,7 @@ final class GroupCluster {
         private long flushedChain;
         private Ballot flushedBallot = Ballot.NONE;
         private long proposeChain;
+        long ballotStartLsn;
         private long proposedLsn;
 
         /** Rises with each replica of the group that is opened, or dropped, on this node. */
@@ -505,20 +508,12 @@ final class GroupCluster {
             Long known = chainAt.putIfAbsent(entry.lsn(), chain);
             assertThat(known == null || known == chain).isTrue();
             applied++;
-            long written = replica;
-            long lsn = entry.lsn();
-            after(
-                    random.nextLong(MILLIS),
-                    () -> {
-                        if (up && replica == written) {
-                            woken().onApplied(lsn);
-                        }
-                    });
         }
 
         @Override
         public void leadershipGained(Ballot ballot, long ballotStartLsn) {
             leadersSeen++;
+            this.ballotStartLsn = ballotStartLsn;
             proposeChain = 0;
         }
 

@@ -93,7 +93,6 @@ class JointConfigurationTest extends OneMember {
     void whoWasRemovedIsToldSoUntilItHasLeft() {
         Ballot ballot = leadAmidAnExchange(List.of(storing(A), storing(B), storing(D)));
         member.receive(B, confirmed(ballot, 3));
-        member.group.onApplied(3);
         assertThat(toldToCAfterAPause()).hasSize(1);
         assertThat(toldToCAfterAPause()).hasSize(1);
         member.receive(C, new GroupMessage.Left(ballot));

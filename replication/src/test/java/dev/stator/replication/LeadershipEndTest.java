@@ -97,7 +97,6 @@ class LeadershipEndTest extends OneMember {
     void aLeaderWithoutALeaseAsksWhoHasWithdrawn() {
         Ballot own = lead();
         renewedBy(B, 1);
-        member.group.onApplied(1);
         member.group.onFlushed(1);
         member.receive(B, new GroupMessage.Accepted(own, 1, 1, 1, 1));
         renewedBy(B, 1, new NodeMessage.GroupBallot(GROUP, own));

@@ -174,7 +174,6 @@ class LogReplicaTest extends OneMember {
                 member.group.onPersisted(member.records, now);
                 member.group.onFlushed(written);
                 member.receive(C, new GroupMessage.Accepted(ballot, written, written, 0, 0));
-                member.group.onApplied(written);
                 wakeAtNanos = now;
             }
             now += TIMING.heartbeatNanos();

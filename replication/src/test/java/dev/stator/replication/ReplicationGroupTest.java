@@ -401,17 +401,6 @@ class ReplicationGroupTest extends OneMember {
     }
 
     @Test
-    void aLeaderServesOnceTheFirstEntryOfItsBallotIsApplied() {
-        Ballot ballot = lead();
-        renewedBy(B, 1);
-        member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
-        assertThat(holdsLease()).isTrue();
-        assertThat(member.group.serves(now)).isFalse();
-        member.group.onApplied(1);
-        assertThat(member.group.serves(now)).isTrue();
-    }
-
-    @Test
     void aLeaderWithALeasePromisesNobody() {
         Ballot ballot = lead();
         renewedBy(B, 1);
@@ -630,7 +619,6 @@ class ReplicationGroupTest extends OneMember {
         Ballot ballot = lead();
         renewedBy(B, 1);
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
-        member.group.onApplied(1);
         acceptsAfterAPause(); // Tells what is committed.
         assertThat(acceptsAfterAPause()).isEmpty();
         for (long waited = 0; waited < TIMING.stallNanos(); waited += TIMING.heartbeatNanos()) {

@@ -466,7 +466,6 @@ final class HostedReplica
 
     void onApplied(long lsn) {
         if (installation == null) {
-            group.onApplied(lsn);
             partition.applied(lsn);
             freshness.applied(lsn);
             indexes.advance();
@@ -627,8 +626,8 @@ final class HostedReplica
     }
 
     @Override
-    public boolean serves() {
-        return group.serves(shard.nowNanos());
+    public boolean holdsLease() {
+        return group.holdsLease(shard.nowNanos());
     }
 
     @Override
@@ -636,7 +635,7 @@ final class HostedReplica
         long now = shard.nowNanos();
         boolean upToDate =
                 group.leads()
-                        ? group.serves(now)
+                        ? partition.serves()
                         : group.exchangesWithLeader(now)
                                 && freshness.hasAllOf(group.leaderBallot());
         if (upToDate) {
@@ -766,9 +765,7 @@ final class HostedReplica
 
     @Override
     public boolean countable() {
-        return isUsable()
-                && group.serves(shard.nowNanos())
-                && !descriptor.group().equals(GroupId.SYSTEM);
+        return isUsable() && partition.serves() && !descriptor.group().equals(GroupId.SYSTEM);
     }
 
     @Override

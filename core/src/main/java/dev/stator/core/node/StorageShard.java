@@ -746,6 +746,7 @@ public final class StorageShard {
 
     /** Reports what the shard hosts, for metrics, tests and checkers. */
     public List<ReplicaStatus> status(long now) {
+        nowNanos = now;
         List<ReplicaStatus> all = new ArrayList<>();
         for (HostedReplica replica : replicas.values()) {
             var group = replica.group();
@@ -753,7 +754,7 @@ public final class StorageShard {
                     new ReplicaStatus(
                             group.id(),
                             group.leads(),
-                            group.serves(now),
+                            replica.partition().serves(),
                             group.leaderBallot(),
                             group.baseLsn(),
                             group.committedLsn(),

@@ -79,10 +79,7 @@ public final class Partition {
     private final IndexTarget target;
     private final Expiry expiry;
 
-    /** Whether this replica leads and has read what it must know for that. */
-    private boolean leadershipBegun;
-
-    private boolean beginningToLead;
+    private boolean readsRows;
     private boolean trimming;
 
     /** Counts the times that this replica came to lead. */
@@ -137,6 +134,11 @@ public final class Partition {
     /** Up to where the store holds the effects of the log. */
     public long appliedLsn() {
         return serving.appliedLsn();
+    }
+
+    /** Whether this replica may answer consistent reads at this moment. */
+    public boolean serves() {
+        return serving.refusal() == null;
     }
 
     /** Takes a request; it is answered exactly once, now or later, through the host. */
@@ -207,8 +209,7 @@ public final class Partition {
         if (serving.leading()) {
             serving.stop();
             term++;
-            leadershipBegun = false;
-            beginningToLead = false;
+            readsRows = false;
             trimming = false;
             writes.abandon(state.maxDeleteMicros());
             ownCommands.abandon();
@@ -326,14 +327,14 @@ public final class Partition {
      * anything to read.
      */
     private void prepareToLead() {
-        if (leadershipBegun || beginningToLead || !serving.ready()) {
+        if (serving.knowsRows() || readsRows || !serving.ready()) {
             return;
         }
         if (!state.records().ownRows()) {
             beginLeadership(new LeadershipRows());
             return;
         }
-        beginningToLead = true;
+        readsRows = true;
         long ofTerm = term;
         LeadershipRows rows = new LeadershipRows();
         StoreRange range = StoreKey.leadershipRowsOf(descriptor.group());
@@ -346,7 +347,7 @@ public final class Partition {
                     @Override
                     public void done() {
                         if (ofTerm == term) {
-                            beginningToLead = false;
+                            readsRows = false;
                             beginLeadership(rows);
                         }
                     }
@@ -362,14 +363,14 @@ public final class Partition {
             host.corrupt(corrupt.key(), corrupt.detail());
             return;
         }
-        leadershipBegun = true;
+        serving.rowsRead();
         rules.load(rows.catalog());
         target.load(rows.positions());
         writes.beginLeadership(rows.prepared());
     }
 
     private void readVersion(Caller caller, PartitionRequest.ReadVersion read) {
-        PartitionResponse refusal = leadershipRefusal();
+        PartitionResponse refusal = serving.refusalWithoutRows();
         if (refusal == null) {
             refusal = writes.conflictOfRead(read.key());
         }
@@ -382,7 +383,7 @@ public final class Partition {
 
     /** Of a leader, all that is committed; else what the node has. */
     private void readChanges(Caller caller, PartitionRequest.ReadChanges read) {
-        PartitionResponse refusal = read.ofAnyNode() ? null : leadershipRefusal();
+        PartitionResponse refusal = read.ofAnyNode() ? null : serving.refusalWithoutRows();
         if (refusal != null) {
             host.answer(caller, refusal);
             return;
@@ -411,18 +412,9 @@ public final class Partition {
         host.answer(caller, page.page(takenLsn, 0));
     }
 
-    /** Null where this replica serves and knows what a leader must know. */
-    private @Nullable PartitionResponse leadershipRefusal() {
-        PartitionResponse refusal = serving.refusal();
-        if (refusal != null) {
-            return refusal;
-        }
-        return leadershipBegun ? null : Refusals.NO_LEASE;
-    }
-
     /** Null where this replica may evaluate the request. What is prepared can always be ended. */
     private @Nullable PartitionResponse refusalOf(PartitionRequest.OnItem<?> request) {
-        PartitionResponse refusal = leadershipRefusal();
+        PartitionResponse refusal = serving.refusalWithoutRows();
         if (refusal != null || request instanceof PartitionRequest.Finish) {
             return refusal;
         }
@@ -439,7 +431,7 @@ public final class Partition {
      *     take them now
      */
     public void defineTable(long version, TableDefinition definition, Runnable known) {
-        if (!leadershipBegun || serving.refusal() != null || !rules.settled()) {
+        if (!serving.servesAll() || !rules.settled()) {
             return;
         }
         if (rules.knows(version)) {
@@ -461,7 +453,7 @@ public final class Partition {
      * @param known called when there is a later shard than that; not where none can be made now
      */
     public void endShard(StreamBounds shard, long nextLsn, Runnable known) {
-        if (!leadershipBegun || serving.refusal() != null || !rules.settled()) {
+        if (!serving.servesAll() || !rules.settled()) {
             return;
         }
         Optional<TableCatalog> next = rules.withShardEnded(shard, nextLsn);
@@ -495,7 +487,7 @@ public final class Partition {
 
     /** What is known of the table, where this replica leads and knows it. */
     public Optional<TableCatalog> tableCatalog() {
-        return leadershipBegun && serving.leading() ? rules.catalog() : Optional.empty();
+        return serving.knowsRows() ? rules.catalog() : Optional.empty();
     }
 
     /** The last committed entry that this replica was given. */
@@ -510,7 +502,7 @@ public final class Partition {
 
     /** Removes change records that all indexes have taken, if this replica leads. */
     public void trimRecords(long upToLsn, long upToBytes) {
-        if (!leadershipBegun || trimming || serving.refusal() != null) {
+        if (trimming || !serving.servesAll()) {
             return;
         }
         trimming =
@@ -531,7 +523,7 @@ public final class Partition {
      *     taken here and now
      */
     public void takeChanges(TakeChanges piece, Consumer<Optional<FeedPosition>> answer) {
-        if (!leadershipBegun || serving.refusal() != null) {
+        if (!serving.servesAll()) {
             answer.accept(Optional.empty());
         } else {
             target.take(piece, answer);
@@ -564,7 +556,7 @@ public final class Partition {
         if (!serving.leading()) {
             return Long.MAX_VALUE;
         }
-        return leadershipBegun && serving.refusal() == null
+        return serving.servesAll()
                 ? expiry.advance(rules.catalog(), nowNanos)
                 : Expiry.LOOK_EVERY_NANOS;
     }

@@ -38,11 +38,8 @@ public interface PartitionHost {
         return Refusals.NOT_PROPOSED;
     }
 
-    /**
-     * Whether this replica leads, has applied all that earlier leaders committed, and holds a lease
-     * at this moment.
-     */
-    boolean serves();
+    /** Whether this replica leads, and holds a lease at this moment. */
+    boolean holdsLease();
 
     /**
      * Whether this replica has held, recently enough to answer eventually consistent reads, all

@@ -6,11 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whether this replica may evaluate writes and answer consistent reads at this moment: it leads,
- * the first entry of its ballot is applied here, and it holds a lease.
+ * the first entry of its ballot is applied here, and it holds a lease. All but single reads also
+ * need the {@link LeadershipRows}.
  */
 final class Serving {
     private final PartitionHost host;
     private boolean leading;
+    private boolean knowsRows;
     private long ballotStartLsn;
     private long appliedLsn;
 
@@ -24,7 +26,27 @@ final class Serving {
         if (!leading) {
             return new PartitionResponse.NotLeader(host.leader());
         }
-        return appliedLsn >= ballotStartLsn && host.serves() ? null : Refusals.NO_LEASE;
+        return appliedLsn >= ballotStartLsn && host.holdsLease() ? null : Refusals.NO_LEASE;
+    }
+
+    /** The same for what needs the rows of a leadership. */
+    @Nullable PartitionResponse refusalWithoutRows() {
+        PartitionResponse refusal = refusal();
+        return refusal != null || knowsRows ? refusal : Refusals.NO_LEASE;
+    }
+
+    /** Whether this replica may serve everything. */
+    boolean servesAll() {
+        return refusalWithoutRows() == null;
+    }
+
+    void rowsRead() {
+        knowsRows = true;
+    }
+
+    /** Whether it leads and has read what it must know for that. */
+    boolean knowsRows() {
+        return knowsRows;
     }
 
     void start(long ballotStart) {
@@ -34,6 +56,7 @@ final class Serving {
     }
 
     void stop() {
+        knowsRows = false;
         leading = false;
     }
 

@@ -627,7 +627,7 @@ final class IndexedTable {
         }
 
         @Override
-        public boolean serves() {
+        public boolean holdsLease() {
             return equals(group.leader);
         }
 

@@ -156,7 +156,7 @@ final class LonePartition implements PartitionHost {
     }
 
     @Override
-    public boolean serves() {
+    public boolean holdsLease() {
         return true;
     }
 

@@ -110,7 +110,7 @@ final class ScriptedHost implements PartitionHost {
     }
 
     @Override
-    public boolean serves() {
+    public boolean holdsLease() {
         return serves;
     }
 

@@ -213,7 +213,7 @@ final class TransactedCluster {
         }
 
         @Override
-        public boolean serves() {
+        public boolean holdsLease() {
             return true;
         }
 
