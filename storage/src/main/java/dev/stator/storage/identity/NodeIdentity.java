@@ -1,5 +1,6 @@
 package dev.stator.storage.identity;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
@@ -29,8 +30,6 @@ import java.util.UUID;
  */
 public record NodeIdentity(UUID id, boolean initialized, int level) {
     public static final String FILE_NAME = "identity";
-
-    private static final int LEVEL_MAX = 4;
 
     /**
      * The version is this and the level. Version 1 was of directories whose items are placed by
@@ -101,8 +100,9 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
         ByteBuffer bytes = ByteBuffer.wrap(content);
         int version = content.length < Integer.BYTES ? 0 : bytes.getInt();
         int level = version - VERSION_BEFORE_LEVELS;
-        if (level < 1 || level > LEVEL_MAX) {
-            throw new OtherFormatException(FILE_NAME, version, VERSION_BEFORE_LEVELS + LEVEL_MAX);
+        if (level < 1 || level > FeatureLevel.HIGHEST) {
+            throw new OtherFormatException(
+                    FILE_NAME, version, VERSION_BEFORE_LEVELS + FeatureLevel.HIGHEST);
         }
         if (content.length != CONTENT_BYTES) {
             throw new DamagedFileException(FILE_NAME, "its length is " + content.length);

@@ -3,8 +3,10 @@ package dev.stator.storage.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.OtherFormatException;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -34,6 +36,19 @@ class NodeIdentityTest {
             assertThat(NodeIdentity.openOrMint(disk, SECOND))
                     .isEqualTo(new NodeIdentity(FIRST, true));
         }
+    }
+
+    @Test
+    void everyLevelOfThisVersionIsReadAgainAndNoHigherOne() throws IOException {
+        Disk disk = simulated.open();
+        NodeIdentity minted = NodeIdentity.openOrMint(disk, FIRST);
+        for (int level = FeatureLevel.FIRST; level <= FeatureLevel.HIGHEST; level++) {
+            minted.raise(disk, level);
+            assertThat(NodeIdentity.openOrMint(disk, SECOND).level()).isEqualTo(level);
+        }
+        minted.raise(disk, FeatureLevel.HIGHEST + 1);
+        assertThatThrownBy(() -> NodeIdentity.openOrMint(disk, SECOND))
+                .isInstanceOf(OtherFormatException.class);
     }
 
     @Test
