@@ -1,6 +1,6 @@
 # A container image of the linux-x64 archive, for those who have Docker:
 #   bin/package linux-x64 && docker build -f packaging/Dockerfile -t stator target
-# bin/package image makes the same image without Docker.
+# bin/package image makes one without Docker.
 FROM debian:12-slim AS archive
 ADD stator-*-linux-x64.tar.gz /unpacked/
 RUN mv /unpacked/stator-* /opt/stator

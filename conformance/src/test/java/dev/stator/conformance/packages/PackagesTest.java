@@ -133,7 +133,7 @@ class PackagesTest {
                     home.resolve("image.tar").toString());
         }
         assertThat(run("tar", "-tf", home.resolve("image.tar").toString()))
-                .contains("oci-layout", "index.json", "blobs/sha256/");
+                .contains("oci-layout", "index.json", "manifest.json", "blobs/sha256/");
         String enter =
                 "mkdir -p \"$0/proc\" \"$0/dev\" && mount -t proc proc \"$0/proc\" && mount --bind /dev"
                         + " \"$0/dev\" && exec chroot --userspec=10001:10001 \"$0\" /bin/sh -c 'cd /data &&"
@@ -151,7 +151,16 @@ class PackagesTest {
                         files.toString());
         try (Program server = Program.serve(home, start, Map.of())) {
             server.serveOneItem();
+            runInImage(files, "/opt/stator/lib/healthy " + server.port());
         }
+        // As the start script for Kubernetes does.
+        runInImage(files, "getent ahosts 127.0.0.1 | grep -q '^127.0.0.1 '");
+    }
+
+    private static void runInImage(Path files, String script) throws Exception {
+        String enter =
+                "mount --bind /dev \"$0/dev\" && exec chroot --userspec=10001:10001 \"$0\" /bin/sh -c \"$1\"";
+        run("unshare", "--mount", "sh", "-c", enter, files.toString(), script);
     }
 
     private static List<String> asNobody(Path program, String... arguments) {

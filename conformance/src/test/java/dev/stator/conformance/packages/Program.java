@@ -74,6 +74,10 @@ final class Program implements AutoCloseable {
         return builder.start();
     }
 
+    int port() {
+        return endpoint.getPort();
+    }
+
     /** Makes a table, writes an item, and reads it. */
     void serveOneItem() {
         try (DynamoDbClient client = client()) {
