@@ -1,10 +1,5 @@
-# Stator on Kubernetes: three zones, one node in each. To be changed before `kubectl apply -f`: the image, the names of the zones
-# (topology.kubernetes.io/zone), the size of the disks, the access key.
-#
-#   kubectl scale statefulset stator-a stator-b stator-c --replicas=2     six nodes in place of three
-#   kubectl exec stator-a-0 -- stator admin nodes                         who is there
-#
-# To take a node out again: `stator admin drain stator-a-1`, wait for "drained", `stator admin remove stator-a-1`, then scale down.
+# Stator on Kubernetes: three zones, one node in each. Before `kubectl apply -f`, set what is marked with CHANGE.
+# docs/operations.md tells how to grow, shrink and upgrade the cluster, and how to replace a volume.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -30,6 +25,9 @@ data:
       sed -i "/^nodes:/a\\  - {name: $HOSTNAME, zone: $zone, rpc: \"$HOSTNAME.stator-nodes:7400\", http: \"0.0.0.0:8000\", dataDir: /data/stator}" \
         /run/stator/cluster.yaml
     fi
+    # The node listens at its name, which may lead to the pod before it for as long as DNS caches it.
+    seconds=0
+    until getent ahosts "$HOSTNAME.stator-nodes" | grep -q "^$POD_IP " || [ $((seconds += 1)) -gt 60 ]; do sleep 1; done
     exec stator node --config /run/stator/cluster.yaml --name "$HOSTNAME" --disk-replaced $join
 ---
 apiVersion: v1
@@ -39,7 +37,7 @@ metadata:
 stringData:
   credentials.yaml: |
     credentials:
-      - {accessKeyId: AKIDEXAMPLE, secretAccessKey: choose-your-own, operator: true}
+      - {accessKeyId: AKIDEXAMPLE, secretAccessKey: choose-your-own, operator: true} # CHANGE
 ---
 # For clients: http://stator:8000
 apiVersion: v1
@@ -90,188 +88,101 @@ spec:
         - port: 8000
         - port: 9464
 ---
-apiVersion: apps/v1
-kind: StatefulSet
-metadata:
-  name: stator-a
-spec:
-  serviceName: stator-nodes
-  replicas: 1
-  podManagementPolicy: Parallel
-  selector:
-    matchLabels: {app: stator, zone: a}
-  template:
-    metadata:
-      labels: {app: stator, zone: a}
+apiVersion: v1
+kind: List
+items:
+  - apiVersion: apps/v1
+    kind: StatefulSet
+    metadata: {name: stator-a}
     spec:
-      affinity:
-        nodeAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            nodeSelectorTerms:
-              - matchExpressions:
-                  - {key: topology.kubernetes.io/zone, operator: In, values: [zone-a]}
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
-      terminationGracePeriodSeconds: 60
-      containers:
-        - name: stator
-          image: stator
-          command: [sh, /etc/stator/start]
-          ports:
-            - {name: http, containerPort: 8000}
-            - {name: rpc, containerPort: 7400}
-            - {name: metrics, containerPort: 9464}
-          readinessProbe:
-            httpGet: {path: /ready, port: http}
-            periodSeconds: 5
-          livenessProbe:
-            httpGet: {path: /, port: http}
-            periodSeconds: 10
-            failureThreshold: 6
-          startupProbe:
-            httpGet: {path: /, port: http}
-            periodSeconds: 5
-            failureThreshold: 720
-          resources:
-            requests: {cpu: "1", memory: 2Gi}
-            limits: {memory: 2Gi}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            - {name: run, mountPath: /run/stator}
-            - {name: config, mountPath: /etc/stator}
-            - {name: keys, mountPath: /etc/stator-keys}
-      volumes:
-        - {name: run, emptyDir: {}}
-        - {name: config, configMap: {name: stator}}
-        - {name: keys, secret: {secretName: stator-keys}}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources:
-          requests:
-            storage: 20Gi
----
-apiVersion: apps/v1
-kind: StatefulSet
-metadata:
-  name: stator-b
-spec:
-  serviceName: stator-nodes
-  replicas: 1
-  podManagementPolicy: Parallel
-  selector:
-    matchLabels: {app: stator, zone: b}
-  template:
-    metadata:
-      labels: {app: stator, zone: b}
+      <<: &set
+        # Without replicas, so that another apply does not undo `kubectl scale`.
+        serviceName: stator-nodes
+        podManagementPolicy: Parallel
+        # Rolling updates heed no disruption budget: the three sets would stop all zones at once.
+        updateStrategy: {type: OnDelete, rollingUpdate: null}
+        volumeClaimTemplates:
+          - metadata: {name: data}
+            spec:
+              accessModes: [ReadWriteOnce]
+              resources:
+                requests: {storage: 20Gi} # CHANGE
+      selector:
+        matchLabels: {app: stator, zone: a}
+      template:
+        metadata:
+          labels: {app: stator, zone: a}
+        spec:
+          nodeSelector: {topology.kubernetes.io/zone: zone-a} # CHANGE
+          <<: &pod
+            automountServiceAccountToken: false
+            securityContext:
+              runAsNonRoot: true
+              runAsUser: 10001
+              runAsGroup: 10001
+              fsGroup: 10001
+              seccompProfile: {type: RuntimeDefault}
+            terminationGracePeriodSeconds: 60
+            containers:
+              - name: stator
+                image: stator # CHANGE
+                imagePullPolicy: IfNotPresent
+                command: [sh, /etc/stator/start]
+                env:
+                  - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+                ports:
+                  - {name: http, containerPort: 8000}
+                  - {name: rpc, containerPort: 7400}
+                  - {name: metrics, containerPort: 9464}
+                readinessProbe:
+                  httpGet: {path: /ready, port: http}
+                  periodSeconds: 5
+                  timeoutSeconds: 3
+                livenessProbe:
+                  httpGet: {path: /, port: http}
+                  periodSeconds: 10
+                  timeoutSeconds: 3
+                  failureThreshold: 6
+                startupProbe:
+                  httpGet: {path: /, port: http}
+                  periodSeconds: 5
+                  failureThreshold: 720
+                resources:
+                  requests: {cpu: "1", memory: 2Gi}
+                  limits: {memory: 2Gi}
+                volumeMounts:
+                  - {name: data, mountPath: /data}
+                  - {name: run, mountPath: /run/stator}
+                  - {name: config, mountPath: /etc/stator}
+                  - {name: keys, mountPath: /etc/stator-keys}
+            volumes:
+              - {name: run, emptyDir: {}}
+              - {name: config, configMap: {name: stator}}
+              - {name: keys, secret: {secretName: stator-keys}}
+  - apiVersion: apps/v1
+    kind: StatefulSet
+    metadata: {name: stator-b}
     spec:
-      affinity:
-        nodeAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            nodeSelectorTerms:
-              - matchExpressions:
-                  - {key: topology.kubernetes.io/zone, operator: In, values: [zone-b]}
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
-      terminationGracePeriodSeconds: 60
-      containers:
-        - name: stator
-          image: stator
-          command: [sh, /etc/stator/start]
-          ports:
-            - {name: http, containerPort: 8000}
-            - {name: rpc, containerPort: 7400}
-            - {name: metrics, containerPort: 9464}
-          readinessProbe:
-            httpGet: {path: /ready, port: http}
-            periodSeconds: 5
-          livenessProbe:
-            httpGet: {path: /, port: http}
-            periodSeconds: 10
-            failureThreshold: 6
-          startupProbe:
-            httpGet: {path: /, port: http}
-            periodSeconds: 5
-            failureThreshold: 720
-          resources:
-            requests: {cpu: "1", memory: 2Gi}
-            limits: {memory: 2Gi}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            - {name: run, mountPath: /run/stator}
-            - {name: config, mountPath: /etc/stator}
-            - {name: keys, mountPath: /etc/stator-keys}
-      volumes:
-        - {name: run, emptyDir: {}}
-        - {name: config, configMap: {name: stator}}
-        - {name: keys, secret: {secretName: stator-keys}}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources:
-          requests:
-            storage: 20Gi
----
-apiVersion: apps/v1
-kind: StatefulSet
-metadata:
-  name: stator-c
-spec:
-  serviceName: stator-nodes
-  replicas: 1
-  podManagementPolicy: Parallel
-  selector:
-    matchLabels: {app: stator, zone: c}
-  template:
-    metadata:
-      labels: {app: stator, zone: c}
+      <<: *set
+      selector:
+        matchLabels: {app: stator, zone: b}
+      template:
+        metadata:
+          labels: {app: stator, zone: b}
+        spec:
+          nodeSelector: {topology.kubernetes.io/zone: zone-b} # CHANGE
+          <<: *pod
+  - apiVersion: apps/v1
+    kind: StatefulSet
+    metadata: {name: stator-c}
     spec:
-      affinity:
-        nodeAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            nodeSelectorTerms:
-              - matchExpressions:
-                  - {key: topology.kubernetes.io/zone, operator: In, values: [zone-c]}
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
-      terminationGracePeriodSeconds: 60
-      containers:
-        - name: stator
-          image: stator
-          command: [sh, /etc/stator/start]
-          ports:
-            - {name: http, containerPort: 8000}
-            - {name: rpc, containerPort: 7400}
-            - {name: metrics, containerPort: 9464}
-          readinessProbe:
-            httpGet: {path: /ready, port: http}
-            periodSeconds: 5
-          livenessProbe:
-            httpGet: {path: /, port: http}
-            periodSeconds: 10
-            failureThreshold: 6
-          startupProbe:
-            httpGet: {path: /, port: http}
-            periodSeconds: 5
-            failureThreshold: 720
-          resources:
-            requests: {cpu: "1", memory: 2Gi}
-            limits: {memory: 2Gi}
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            - {name: run, mountPath: /run/stator}
-            - {name: config, mountPath: /etc/stator}
-            - {name: keys, mountPath: /etc/stator-keys}
-      volumes:
-        - {name: run, emptyDir: {}}
-        - {name: config, configMap: {name: stator}}
-        - {name: keys, secret: {secretName: stator-keys}}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources:
-          requests:
-            storage: 20Gi
+      <<: *set
+      selector:
+        matchLabels: {app: stator, zone: c}
+      template:
+        metadata:
+          labels: {app: stator, zone: c}
+        spec:
+          nodeSelector: {topology.kubernetes.io/zone: zone-c} # CHANGE
+          <<: *pod

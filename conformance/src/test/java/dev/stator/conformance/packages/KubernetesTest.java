@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start script of packaging/kubernetes, with a program in the place of stator. */
+/** The start script of packaging/kubernetes, with programs in the place of stator and DNS. */
 class KubernetesTest {
     private static final Path MANIFEST = Path.of("../packaging/kubernetes/stator.yaml");
 
@@ -36,11 +36,23 @@ class KubernetesTest {
         return block.toString();
     }
 
-    /** Starts a pod, and returns how it calls stator. */
-    private String start(String pod) throws Exception {
-        Path run = Files.createDirectories(directory.resolve("run"));
-        Path program = Files.writeString(directory.resolve("stator"), "#!/bin/sh\necho \"$@\"\n");
+    private void program(String name, String script) throws Exception {
+        Path program = Files.writeString(directory.resolve(name), "#!/bin/sh\n" + script + "\n");
         assertThat(program.toFile().setExecutable(true)).isTrue();
+    }
+
+    private String start(String pod) throws Exception {
+        return start(pod, "127.0.0.1");
+    }
+
+    /** Starts a pod, and returns a line for each second that it waits, then how it calls stator. */
+    private String start(String pod, String address) throws Exception {
+        Path run = Files.createDirectories(directory.resolve("run"));
+        program("stator", "echo \"$@\"");
+        // Each second gives the name its next address, from 127.0.0.1 on.
+        program("sleep", "echo waits; echo >>\"$0.seconds\"");
+        program("getent", "echo \"127.0.0.$(wc -l <\"${0%/*}/sleep.seconds\")  STREAM $2\"");
+        Files.writeString(directory.resolve("sleep.seconds"), "\n");
         Files.writeString(
                 directory.resolve("cluster.yaml"),
                 block("cluster.yaml")
@@ -54,6 +66,7 @@ class KubernetesTest {
                                 .replace("/etc/stator/", directory + "/")
                                 .replace("/run/stator/", run + "/"));
         shell.environment().put("HOSTNAME", pod);
+        shell.environment().put("POD_IP", address);
         shell.environment().put("PATH", directory + ":" + System.getenv("PATH"));
         Process started = shell.redirectErrorStream(true).start();
         return new String(started.getInputStream().readAllBytes(), UTF_8).strip();
@@ -73,6 +86,12 @@ class KubernetesTest {
         NodeConfig config = config("stator-b-0", EmptyDirectory.IS_REFILLED);
         assertThat(config.nodes()).extracting(ClusterNode::zone).containsExactly("a", "b", "c");
         assertThat(config.access().credentials()).hasSize(1);
+    }
+
+    @Test
+    void aPodWaitsUntilItsNameLeadsToItButAMinuteAtMost() throws Exception {
+        assertThat(start("stator-a-0", "127.0.0.3")).startsWith("waits\nwaits\nnode ");
+        assertThat(start("stator-a-0", "127.0.1.1")).startsWith("waits\n".repeat(60) + "node ");
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.stator.server.config.NodeFlags;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,6 +21,12 @@ import picocli.CommandLine.TypeConversionException;
 
 /** {@code stator node}: one node of a cluster of processes. */
 final class NodeCommand implements Callable<Integer> {
+    /**
+     * For how long the address of a name, or its lack, is remembered. A node may come back at
+     * another address, as a pod does, and Java's default would hide it from the others for 30 s.
+     */
+    private static final String NAME_CACHE_SECONDS = "1";
+
     private static final ITypeConverter<NodeRole> TO_ROLE =
             text -> {
                 try {
@@ -146,6 +153,8 @@ final class NodeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws StartException, InterruptedException {
         LogSetup.setLevel(logLevel.getValue());
+        Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
+        Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
         Path file = config.getValue();
         NodeConfig read =
                 ConfigFile.read(file)
