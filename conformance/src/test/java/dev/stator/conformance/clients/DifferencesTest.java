@@ -48,7 +48,7 @@ class DifferencesTest {
         }
     }
 
-    /** The rows of the table below a heading. */
+    /** The rows of the table below a heading, by each name in their first cell. */
     private static Map<String, Difference> table(String heading) throws IOException {
         SequencedMap<String, Difference> rows = new LinkedHashMap<>();
         boolean inside = false;
@@ -57,7 +57,9 @@ class DifferencesTest {
                 inside = line.equals("## " + heading);
             } else if (inside && line.startsWith("| ") && !line.contains("---")) {
                 String[] cells = line.split("\\|", -1);
-                rows.put(cells[1].strip(), new Difference(cells[2].strip(), cells[3].strip()));
+                for (String name : cells[1].split(",", -1)) {
+                    rows.put(name.strip(), new Difference(cells[2].strip(), cells[3].strip()));
+                }
             }
         }
         rows.remove(rows.firstEntry().getKey()); // the heads of the columns
