@@ -79,11 +79,15 @@ final class Campaign {
         }
     }
 
-    void onInquiryAnswer(NodeId from, GroupMessage.InquiryAnswer answer, long nowNanos) {
+    /**
+     * @param isOutdated the leader that the member may hear is known to have resigned
+     */
+    void onInquiryAnswer(
+            NodeId from, GroupMessage.InquiryAnswer answer, boolean isOutdated, long nowNanos) {
         if (stage != Stage.INQUIRING) {
             return;
         }
-        if (answer.leaderHealthy()) {
+        if (answer.leaderHealthy() && !isOutdated) {
             stage = Stage.LOST;
         } else if (leaderless.add(from) && configuration().isQuorum(leaderless)) {
             Ballot seen =

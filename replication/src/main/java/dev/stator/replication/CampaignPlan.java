@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -17,6 +18,7 @@ final class CampaignPlan {
     private long atNanos;
     private boolean isMade;
     private int lost;
+    private Ballot handedOver = Ballot.NONE;
     private NodeId lastLeader = Ballot.NONE.owner();
 
     CampaignPlan(NodeId self, GroupId group, Timing timing) {
@@ -36,6 +38,15 @@ final class CampaignPlan {
         lastLeader = leader;
     }
 
+    void handedOver(Ballot ballot) {
+        handedOver = ballot;
+    }
+
+    /** Whether the leader of a ballot is known to have named successors. */
+    boolean isHandedOver(Ballot ballot) {
+        return ballot.equals(handedOver) && !ballot.equals(Ballot.NONE);
+    }
+
     void forget() {
         isMade = false;
     }
@@ -50,6 +61,20 @@ final class CampaignPlan {
         if (!isMade) {
             make(nowNanos + rank(members) * timing.staggerNanos());
         }
+    }
+
+    /** At this member's turn among the successors that a leader has named, or after all of them. */
+    void makeAmong(List<NodeId> successors, long nowNanos) {
+        int turn = successors.contains(self) ? successors.indexOf(self) : successors.size() + 1;
+        make(nowNanos + turn * timing.staggerNanos());
+    }
+
+    /** The members' nodes in the order of their turns. */
+    List<NodeId> inTurn(List<Member> members) {
+        return members.stream()
+                .map(Member::node)
+                .sorted(Comparator.comparingInt(node -> turn(members, node)))
+                .toList();
     }
 
     /**

@@ -14,6 +14,11 @@ public sealed interface GroupMessage {
     /** The ballot that the message belongs to. */
     Ballot ballot();
 
+    /** Whether only a replica with a vote may answer it. */
+    default boolean isForVoters() {
+        return this instanceof Inquiry || this instanceof Prepare || this instanceof Fetch;
+    }
+
     /**
      * A member that has not heard from the leader asks the others before it starts an election
      * (ATC'22, section 6.2).
@@ -178,4 +183,24 @@ public sealed interface GroupMessage {
      * become leader at once.
      */
     record Resigned(Ballot ballot) implements GroupMessage {}
+
+    /**
+     * Says the same as {@link Resigned}, and who is to lead next. Members pass it on.
+     *
+     * @param successors in the order of their turns; the first one campaigns at once
+     */
+    record HandedOver(Ballot ballot, List<NodeId> successors) implements GroupMessage {
+        public HandedOver {
+            successors = List.copyOf(successors);
+        }
+
+        public boolean isFor(NodeId node) {
+            return successors.indexOf(node) == 0;
+        }
+
+        /** What the first successor says where it does not want to lead. */
+        HandedOver passedOn() {
+            return new HandedOver(ballot, successors.subList(1, successors.size()));
+        }
+    }
 }

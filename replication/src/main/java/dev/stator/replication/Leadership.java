@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SequencedMap;
@@ -41,6 +42,11 @@ final class Leadership {
     private long toldDismissedNanos;
     private boolean handsOver;
 
+    /** What was committed when the hand-over began. */
+    private long handOverLsn = Long.MAX_VALUE;
+
+    private final long beganNanos;
+
     private long selfMatchLsn;
     private long persistedToLsn;
     private long uncommittedBytes;
@@ -58,6 +64,7 @@ final class Leadership {
         this.port = port;
         this.progressAtNanos = nowNanos;
         this.toldDismissedNanos = nowNanos;
+        this.beganNanos = nowNanos;
         Invariants.check(
                 acceptor.log().configuration().mayLead(leases.self()),
                 "only a member with items leads");
@@ -86,7 +93,7 @@ final class Leadership {
         Configuration configuration = acceptor.log().configuration();
         configuration.all().forEach(this::follow);
         change.wanted().forEach(member -> prepare(member, configuration));
-        change.dismiss(followers.keySet(), configuration);
+        change.dismiss(followers, configuration);
         return new Electorate(configuration, leases.self(), followers);
     }
 
@@ -156,7 +163,8 @@ final class Leadership {
 
     /**
      * Whether the first member is another one, has the items and the log, and has been there for a
-     * while; not while somebody is sent a snapshot, which would begin anew.
+     * while; not soon after the last change of leader, which it may have asked for, nor while
+     * somebody is sent a snapshot, which would begin anew.
      */
     boolean isFirstUpToDate(long nowNanos) {
         NodeId node = configuration().all().getFirst().node();
@@ -164,7 +172,8 @@ final class Leadership {
         long sinceNanos = leases.exchangingSinceNanos(node);
         return follower != null
                 && sinceNanos != 0
-                && nowNanos - sinceNanos >= 2 * leases.timing().stallNanos()
+                && Math.min(nowNanos - sinceNanos, nowNanos - beganNanos)
+                        >= 2 * leases.timing().stallNanos()
                 && isSettled()
                 && followers.values().stream().noneMatch(other -> other.snapshotUnderWay)
                 && follower.flushes()
@@ -175,6 +184,27 @@ final class Leadership {
     /** Another member is to lead as soon as nothing is under way. */
     void handOver() {
         handsOver = true;
+        handOverLsn = Math.min(handOverLsn, acceptor.committedLsn());
+    }
+
+    /**
+     * Who could lead next: followers with items that are heard, those that keep up before those
+     * that lag, and last this replica itself.
+     */
+    List<NodeId> successors(List<NodeId> inTurn, long nowNanos) {
+        long wantedLsn = Math.min(handOverLsn, acceptor.committedLsn());
+        List<NodeId> successors = new ArrayList<>();
+        List<NodeId> lagging = new ArrayList<>();
+        for (NodeId node : inTurn) {
+            Progress follower = followers.get(node);
+            if (follower != null && follower.flushes() && leases.hears(node, nowNanos)) {
+                (follower.matchLsn >= wantedLsn ? successors : lagging).add(node);
+            }
+        }
+        successors.addAll(lagging);
+        successors.add(leases.self());
+        successors.removeIf(node -> !configuration().mayLead(node));
+        return successors;
     }
 
     /** Proposes the next configuration where the last one is committed. */
@@ -293,12 +323,11 @@ final class Leadership {
         }
         while (follower.nextLsn <= log.lastLsn()
                 && !follower.needsSnapshot
-                && follower.inFlight.size() < (follower.probing ? 1 : limits.messagesInFlight())) {
+                && follower.mayBeSent(limits)) {
             List<LogEntry> entries =
-                    log.from(follower.nextLsn, log.lastLsn(), limits.messageBytes());
+                    log.from(follower.nextLsn, log.lastLsn(), follower.messageBytes(limits));
             send(follower, entries, nowNanos);
-            follower.nextLsn += entries.size();
-            follower.inFlight.add(follower.nextLsn - 1);
+            follower.sent(entries);
         }
     }
 
@@ -392,6 +421,7 @@ final class Leadership {
         if (isCut) {
             if (!follower.needsSnapshot) {
                 follower.needsSnapshot = true;
+                follower.forgetMessages();
                 follower.lastSentNanos = nowNanos;
                 offerSnapshot(follower, nowNanos);
             }
@@ -683,6 +713,11 @@ final class Leadership {
         followers.forEach((node, follower) ->
                 missing.put(node, acceptor.log().lastLsn() - follower.matchLsn));
         return missing;
+    }
+
+    /** The leadership ends: its messages hold up no other group's. */
+    void forgetMessages() {
+        followers.values().forEach(Progress::forgetMessages);
     }
 
     Collection<NodeId> followers() {

@@ -27,6 +27,8 @@ public record Limits(
         long allLogsBytes,
         int snapshotChunkBytes) {
     private static final int HEAP_PART = 8;
+    private static final int SHORT_PART = 16;
+    private static final int UNSYNCED_TIMES = 8;
 
     public static final Limits DEFAULT =
             new Limits(16, 1 << 20, 16_384, 8L << 20, 16L << 20, 64L << 20, 256L << 20, 512 << 10);
@@ -42,6 +44,21 @@ public record Limits(
                 || snapshotChunkBytes < 1) {
             throw new IllegalArgumentException("nothing could be sent");
         }
+    }
+
+    /** Of the entries of all groups that are on their way to one node. */
+    long windowBytes() {
+        return 2 * uncommittedBytes;
+    }
+
+    /** Of a message to a node whose window is full. */
+    int shortMessageBytes() {
+        return Math.max(1, messageBytes / SHORT_PART);
+    }
+
+    /** Of a shard's records that wait for the WAL; beyond it the shard takes no entries. */
+    public long unsyncedBytes() {
+        return UNSYNCED_TIMES * uncommittedBytes;
     }
 
     /** The same, with an eighth of a heap at most for one log, and for all together. */

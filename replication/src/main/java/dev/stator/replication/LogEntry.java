@@ -1,5 +1,7 @@
 package dev.stator.replication;
 
+import java.util.List;
+
 /**
  * An entry of a group's log. The pair of LSN and ballot names one entry for ever: the owner of a
  * ballot proposes at most one entry at an LSN. The payload is opaque here; its array is never
@@ -31,6 +33,14 @@ public record LogEntry(long lsn, Ballot ballot, Kind kind, byte[] payload) {
 
     public int sizeBytes() {
         return OVERHEAD_BYTES + payload.length;
+    }
+
+    public static long sizeBytes(List<LogEntry> entries) {
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += entries.get(i).sizeBytes();
+        }
+        return bytes;
     }
 
     @Override

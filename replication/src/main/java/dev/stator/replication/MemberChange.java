@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,11 +71,15 @@ final class MemberChange {
     }
 
     /** Takes those away that are no members by this configuration, nor are to be some. */
-    void dismiss(Set<NodeId> followers, Configuration present) {
-        Predicate<NodeId> isStranger = node -> !present.has(node) && !wants(node);
-        followers.stream().filter(isStranger).forEach(dismissed::add);
-        followers.removeIf(isStranger);
-        dismissed.removeAll(followers);
+    void dismiss(Map<NodeId, Progress> followers, Configuration present) {
+        for (Progress follower : List.copyOf(followers.values())) {
+            if (!present.has(follower.node) && !wants(follower.node)) {
+                dismissed.add(follower.node);
+                followers.remove(follower.node);
+                follower.forgetMessages();
+            }
+        }
+        dismissed.removeAll(followers.keySet());
     }
 
     Set<NodeId> dismissed() {

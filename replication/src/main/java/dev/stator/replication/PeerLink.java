@@ -23,6 +23,9 @@ final class PeerLink {
 
     final NodeId node;
 
+    /** Of the entries of all groups that were sent to the peer, and are not confirmed yet. */
+    long inFlightBytes;
+
     /** The cluster has the node no more. */
     private boolean former;
 

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import java.util.List;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -72,8 +73,10 @@ final class Progress {
     long sentCommittedLsn;
     long sentTrimLsn;
 
-    /** The last LSNs of the messages on their way. */
-    final ArrayDeque<Long> inFlight = new ArrayDeque<>();
+    /** Entries on their way to the member's disk. */
+    private record InFlight(long lastLsn, long bytes) {}
+
+    private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
 
     long lastSentNanos;
 
@@ -246,7 +249,41 @@ final class Progress {
     void rewindTo(long lsn) {
         nextLsn = lsn;
         probing = true;
-        inFlight.clear();
+        forgetMessages();
+    }
+
+    /**
+     * Whether another message with entries may leave. While the window to the member's node is
+     * full, a group has one short message on its way: so none waits for another one.
+     */
+    boolean mayBeSent(Limits limits) {
+        return inFlight.size() < (probing || isWindowFull(limits) ? 1 : limits.messagesInFlight());
+    }
+
+    int messageBytes(Limits limits) {
+        return isWindowFull(limits) ? limits.shortMessageBytes() : limits.messageBytes();
+    }
+
+    private boolean isWindowFull(Limits limits) {
+        return link.inFlightBytes >= limits.windowBytes();
+    }
+
+    void sent(List<LogEntry> entries) {
+        InFlight message = new InFlight(entries.getLast().lsn(), LogEntry.sizeBytes(entries));
+        nextLsn = message.lastLsn() + 1;
+        inFlight.add(message);
+        link.inFlightBytes += message.bytes();
+    }
+
+    /** No answer is expected to what is on its way. */
+    void forgetMessages() {
+        forgetMessagesUpTo(Long.MAX_VALUE);
+    }
+
+    private void forgetMessagesUpTo(long lsn) {
+        while (!inFlight.isEmpty() && inFlight.peek().lastLsn() <= lsn) {
+            link.inFlightBytes -= inFlight.remove().bytes();
+        }
     }
 
     void confirm(long lsn) {
@@ -254,8 +291,6 @@ final class Progress {
         nextLsn = Math.max(nextLsn, matchLsn + 1);
         probing = false;
         needsSnapshot = false;
-        while (!inFlight.isEmpty() && inFlight.peek() <= matchLsn) {
-            inFlight.remove();
-        }
+        forgetMessagesUpTo(matchLsn);
     }
 }

@@ -61,11 +61,7 @@ public final class ReplicationGroup {
     private @Nullable Leadership leadership;
 
     private final CampaignPlan plan;
-    private boolean storeLossTold;
-    private long storeLossToldNanos;
-
-    /** When a leader last sent something, or this replica asked; zero before that. */
-    private long addressedNanos;
+    private final Reminders reminders;
 
     /**
      * What a replica starts from.
@@ -82,6 +78,7 @@ public final class ReplicationGroup {
         this.leases = leases;
         this.port = port;
         this.acceptor = new Acceptor(origin, limits, leases, port);
+        this.reminders = new Reminders(acceptor, port);
         this.plan = new CampaignPlan(leases.self(), id, leases.timing());
     }
 
@@ -104,7 +101,7 @@ public final class ReplicationGroup {
      *     replica could help a member to lead that was removed as well
      */
     public void join(Ballot promised, long lsn, long nowNanos) {
-        addressedNanos = nowNanos;
+        reminders.addressed(nowNanos);
         acceptor.join(promised, lsn);
     }
 
@@ -114,14 +111,16 @@ public final class ReplicationGroup {
      * where they come into being after it, and so missed the question, they answer unasked.
      */
     public void begin(long nowNanos) {
+        tellMembers(new GroupMessage.InquiryAnswer(acceptor.promised(), hearsLeader(nowNanos)));
+        onTick(nowNanos, true);
+    }
+
+    private void tellMembers(GroupMessage message) {
         for (Member member : members()) {
             if (!member.node().equals(leases.self())) {
-                port.send(
-                        member.node(),
-                        new GroupMessage.InquiryAnswer(acceptor.promised(), hearsLeader(nowNanos)));
+                port.send(member.node(), message);
             }
         }
-        onTick(nowNanos, true);
     }
 
     // ---- What others ask
@@ -396,14 +395,15 @@ public final class ReplicationGroup {
     // ---- Messages
 
     public void onMessage(NodeId from, GroupMessage message, long nowNanos) {
-        if (acceptor.logLost() && isForVoters(message)) {
+        if (acceptor.logLost() && message.isForVoters()) {
             return;
         }
         switch (message) {
             case GroupMessage.Inquiry inquiry -> onInquiry(from, nowNanos);
             case GroupMessage.InquiryAnswer answer -> {
                 if (campaign != null) {
-                    campaign.onInquiryAnswer(from, answer, nowNanos);
+                    campaign.onInquiryAnswer(
+                            from, answer, plan.isHandedOver(answer.ballot()), nowNanos);
                 }
             }
             case GroupMessage.Prepare prepare -> onPrepare(from, prepare, nowNanos);
@@ -445,6 +445,7 @@ public final class ReplicationGroup {
             case GroupMessage.LogStart start -> onLogStart(start);
             case GroupMessage.Readmission readmission -> acceptor.onReadmission(readmission);
             case GroupMessage.Resigned resigned -> onCeded(resigned.ballot(), nowNanos);
+            case GroupMessage.HandedOver handedOver -> onHandedOver(handedOver, nowNanos);
             case GroupMessage.Removed removed -> onRemoved(removed, nowNanos);
             case GroupMessage.Left left -> {
                 if (leadership != null) {
@@ -480,12 +481,6 @@ public final class ReplicationGroup {
         return message.ballot().owner().equals(node)
                 ? Optional.of(new GroupMessage.Resigned(message.ballot()))
                 : Optional.empty();
-    }
-
-    private static boolean isForVoters(GroupMessage message) {
-        return message instanceof GroupMessage.Inquiry
-                || message instanceof GroupMessage.Prepare
-                || message instanceof GroupMessage.Fetch;
     }
 
     /**
@@ -598,12 +593,15 @@ public final class ReplicationGroup {
             port.send(from, new GroupMessage.Refusal(accept.ballot(), acceptor.promised(), false));
             return;
         }
+        if (plan.isHandedOver(accept.ballot())) {
+            return; // It was overtaken, and would end the campaign of a successor.
+        }
         Invariants.check(!leadsIn(accept.ballot()), "only its owner proposes in a ballot");
         endLeadership(nowNanos);
         campaign = null;
         plan.forget();
         plan.succeeded(from);
-        addressedNanos = nowNanos;
+        reminders.addressed(nowNanos);
         acceptor.onAccept(from, accept, nowNanos);
     }
 
@@ -632,6 +630,40 @@ public final class ReplicationGroup {
         } else {
             acceptor.onCeded(ballot);
         }
+    }
+
+    private void onHandedOver(GroupMessage.HandedOver handedOver, long nowNanos) {
+        onCeded(handedOver.ballot(), nowNanos);
+        plan.handedOver(handedOver.ballot());
+        if (isOpen(handedOver)) {
+            plan.makeAmong(handedOver.successors(), nowNanos);
+        }
+    }
+
+    /** Whether nobody is known to have acted on it. */
+    private boolean isOpen(GroupMessage.HandedOver handedOver) {
+        return handedOver.ballot().equals(acceptor.promised())
+                && leadership == null
+                && campaign == null;
+    }
+
+    /**
+     * To be called after a hand-over was taken that is for this member. The others hear of it from
+     * here too: else its question could overtake the leader's word, and be refused.
+     *
+     * @param wantsToLead if not, the next successor's turn comes at once
+     * @return whether its campaign begins with the next {@link #onTick}
+     */
+    public boolean succeed(GroupMessage.HandedOver handedOver, boolean wantsToLead, long nowNanos) {
+        if (!isOpen(handedOver)) {
+            return false;
+        }
+        boolean succeeds = wantsToLead && mayLead() && !acceptor.storeLost();
+        tellMembers(succeeds ? handedOver : handedOver.passedOn());
+        if (!succeeds) {
+            plan.makeAmong(handedOver.passedOn().successors(), nowNanos);
+        }
+        return succeeds;
     }
 
     /** A follower's promise for this replica's ballot stands no more. */
@@ -679,23 +711,14 @@ public final class ReplicationGroup {
             return 0;
         }
         if (!isMember() || acceptor.logLost()) {
-            askWhetherMember(nowNanos);
+            reminders.askWhetherMember(nowNanos);
         }
         if (acceptor.storeLost()) {
             plan.forget();
             if (!acceptor.logLost() && configuration().has(leases.self(), Member.Role.LOG)) {
                 return ASLEEP; // It is to have no items.
             }
-            long everyNanos =
-                    acceptor.logLost()
-                            ? leases.timing().retransmitNanos()
-                            : leases.timing().leaseNanos();
-            if (!storeLossTold || nowNanos - storeLossToldNanos >= everyNanos) {
-                storeLossTold = true;
-                storeLossToldNanos = nowNanos;
-                acceptor.tellStoreLost(); // An idle leader has no other reason to ask.
-            }
-            return storeLossToldNanos + everyNanos - nowNanos;
+            return reminders.tellStoreLost(nowNanos);
         }
         if (!isMember()) {
             return leases.timing().leaseNanos();
@@ -718,26 +741,6 @@ public final class ReplicationGroup {
         campaign.inquire(nowNanos);
         settleCampaign(nowNanos);
         return 0;
-    }
-
-    /**
-     * Who is no member as far as it knows, or knows nothing, and gets no entries, was perhaps to
-     * become one and is not any more. The leader tells, or where none is heard the members.
-     */
-    private void askWhetherMember(long nowNanos) {
-        if (addressedNanos == 0) {
-            addressedNanos = nowNanos; // It has just begun.
-        }
-        if (nowNanos - addressedNanos < leases.timing().stallNanos()) {
-            return;
-        }
-        addressedNanos = nowNanos;
-        GroupMessage question = new GroupMessage.Inquiry(acceptor.promised());
-        if (acceptor.hearsLeader(nowNanos)) {
-            port.send(acceptor.leaderBallot().owner(), question);
-        } else {
-            members().forEach(member -> port.send(member.node(), question));
-        }
     }
 
     private void settleCampaign(long nowNanos) {
@@ -766,6 +769,7 @@ public final class ReplicationGroup {
         if (left != null) {
             leadership = null;
             left.persistProposed();
+            left.forgetMessages();
             leases.cede(id, left.ballot());
             acceptor.onCeded(left.ballot());
             port.leadershipLost(left.ballot());
@@ -780,8 +784,12 @@ public final class ReplicationGroup {
     public void resign(long nowNanos) {
         Leadership left = leadership;
         if (left != null) {
+            List<NodeId> successors = left.successors(plan.inTurn(members()), nowNanos);
             endLeadership(nowNanos);
             for (NodeId follower : left.followers()) {
+                port.send(follower, new GroupMessage.HandedOver(left.ballot(), successors));
+                // For nodes of feature levels that do not know the former.
+
                 port.send(follower, new GroupMessage.Resigned(left.ballot()));
             }
         }

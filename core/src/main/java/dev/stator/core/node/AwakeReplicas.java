@@ -97,6 +97,12 @@ final class AwakeReplicas {
         return true;
     }
 
+    /** Calls one replica between two ticks, for a campaign that is not to wait. */
+    void tickNow(Sleeper replica, long nowNanos) {
+        campaigning.removeIf(other -> !other.campaigns());
+        tick(replica, isATurn(true), nowNanos);
+    }
+
     private boolean isATurn(boolean mayCampaign) {
         return mayCampaign && campaigning.size() < CAMPAIGNS_MAX;
     }

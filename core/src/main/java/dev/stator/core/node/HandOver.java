@@ -1,29 +1,131 @@
 package dev.stator.core.node;
 
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.Timing;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
 
 /**
- * How a node that is about to stop gives up its leaderships: each leader takes no more writes,
- * resigns when those under way are committed, and its replica then follows another one. So no
- * outcome stays unknown, and whoever asks here in between is told where to go.
+ * Whether a shard is to lead, and how it gives up its leaderships.
+ *
+ * <p>A shard is unfit while its node may not lead, and once its store or WAL has been behind for
+ * long. It then resigns everywhere. One that is unfit or about to stop campaigns nowhere, and
+ * passes on what is handed to it.
+ *
+ * <p>Before a stop each leader takes no more writes, resigns when those under way are committed,
+ * and its replica then follows another one. So no outcome stays unknown, and whoever asks here in
+ * between is told where to go.
  */
 final class HandOver {
-    private HandOver() {}
+    /** Groups that are handed over at a time: more would wait for each other without a leader. */
+    static final int GROUPS_MAX = 16;
+
+    private final StorageShard shard;
+    private final Collection<HostedReplica> replicas;
+    private final Timing timing;
+    private final Deque<HostedReplica> waiting = new ArrayDeque<>();
+    private final List<HostedReplica> underWay = new ArrayList<>();
+
+    /** Leaders that do not serve yet. */
+    private final SequencedSet<HostedReplica> beginning = new LinkedHashSet<>();
+
+    private boolean isStopping;
+    private long progressNanos;
 
     /**
-     * Goes on with it; to be called until it is done.
-     *
-     * @return whether others lead all groups
+     * @param replicas of the shard, as they come and go
      */
-    static boolean isDone(Collection<HostedReplica> replicas, StorageShard shard) {
-        boolean isDone = true;
-        for (HostedReplica replica : replicas) {
-            if (replica.leads()) {
-                replica.handOver(shard.nowNanos());
-            }
-            boolean isFollowing = !replica.leads() && replica.group().hearsLeader(shard.nowNanos());
-            isDone &= isFollowing || replica.stopped();
+    HandOver(StorageShard shard, Collection<HostedReplica> replicas) {
+        this.shard = shard;
+        this.replicas = replicas;
+        this.timing = shard.timing();
+    }
+
+    private boolean isFit() {
+        return shard.port().mayLead() && behindNanos() < timing.stallNanos();
+    }
+
+    private long behindNanos() {
+        return Math.max(
+                shard.port().storeBehindNanos(), shard.intake().walFullNanos(shard.nowNanos()));
+    }
+
+    boolean mayCampaign() {
+        return !isStopping && isFit() && shard.intake().walHasRoom();
+    }
+
+    void onTick() {
+        if (!isFit() && replicas.stream().anyMatch(HostedReplica::leads)) {
+            shard.resignAll(shard.nowNanos());
         }
-        return isDone;
+    }
+
+    void leadershipChanged(HostedReplica replica, boolean leads) {
+        if (leads) {
+            beginning.add(replica);
+        } else {
+            beginning.remove(replica);
+            shard.port().serves(replica.id(), false);
+        }
+    }
+
+    /** The replica's store has applied more, which is what a new leader waits for last. */
+    void onApplied(HostedReplica replica) {
+        if (beginning.contains(replica) && replica.partition().serves()) {
+            beginning.remove(replica);
+            shard.port().serves(replica.id(), true);
+        }
+    }
+
+    /**
+     * Takes the shard's turn where it is named as the first successor.
+     *
+     * @return whether the replica is to campaign now
+     */
+    boolean succeeds(HostedReplica replica, GroupMessage.HandedOver handedOver) {
+        boolean wantsToLead = mayCampaign() && behindNanos() < timing.leaseNanos();
+        boolean succeeds =
+                handedOver.isFor(shard.address().node())
+                        && replica.group().succeed(handedOver, wantsToLead, shard.nowNanos());
+        if (succeeds) {
+            shard.port().hastenStore(Haste.NOW); // A leader serves once its store has everything.
+        }
+        return succeeds;
+    }
+
+    /**
+     * Goes on with the hand-over before a stop; to be called until it is done.
+     *
+     * @return whether others lead all groups, or have taken none for a lease
+     */
+    boolean advance() {
+        long nowNanos = shard.nowNanos();
+        if (underWay.removeIf(this::isSettled) || !isStopping) {
+            isStopping = true;
+            progressNanos = nowNanos;
+        }
+        if (waiting.isEmpty() && underWay.isEmpty()) {
+            replicas.stream().filter(HostedReplica::leads).forEach(waiting::add);
+            // An election that is under way may need this node's vote.
+            replicas.stream()
+                    .filter(each -> !each.leads() && !isSettled(each))
+                    .forEach(waiting::add);
+        }
+        while (underWay.size() < GROUPS_MAX && !waiting.isEmpty()) {
+            underWay.add(waiting.remove());
+        }
+        underWay.forEach(replica -> replica.handOver(nowNanos));
+        return underWay.isEmpty() || nowNanos - progressNanos >= timing.leaseNanos();
+    }
+
+    private boolean isSettled(HostedReplica replica) {
+        return replica.stopped()
+                || (!replica.leads() && replica.group().hearsLeader(shard.nowNanos()));
     }
 }

@@ -409,23 +409,13 @@ final class HostedReplica
         }
     }
 
-    /**
-     * While the store is far behind, no entries are taken for it, as if the message had been lost;
-     * the leader sends them again. But for what a leader needs to begin its leadership: that one is
-     * followed, and as much as may be under way is taken.
-     */
+    /** Null where the shard takes no entries. A new leader is followed all the same. */
     private @Nullable GroupMessage withinBounds(GroupMessage message) {
-        boolean tooMuch =
-                message instanceof GroupMessage.Accept accept
-                        && !accept.entries().isEmpty()
-                        && group.logSizeBytes() >= shard.limits().uncommittedBytes()
-                        && !shard.port().storeKeepsUp();
-        if (!tooMuch) {
-            return message;
+        if (message instanceof GroupMessage.Accept accept
+                && !shard.intake().takes(accept, group.logSizeBytes())) {
+            return accept.ballot().equals(group.leaderBallot()) ? null : accept.withoutEntries();
         }
-        return message.ballot().equals(group.leaderBallot())
-                ? null
-                : ((GroupMessage.Accept) message).withoutEntries();
+        return message;
     }
 
     void onCall(Address from, Message.PartitionCall call) {
@@ -600,7 +590,9 @@ final class HostedReplica
     @Override
     public OptionalLong propose(byte[] command) {
         boolean hasRoom = !CommandCodec.needsRoom(command) || !diskIsFull();
-        if (!hasRoom || !shard.port().storeKeepsUp() || !shard.logs().takes(this, command.length)) {
+        if (!hasRoom
+                || !shard.intake().takesProposals()
+                || !shard.logs().takes(this, command.length)) {
             return OptionalLong.empty();
         }
         OptionalLong lsn = group.propose(command);

@@ -167,6 +167,9 @@ public interface ShardPort {
     /** The wall clock in milliseconds since 1970. */
     long wallClockMillis();
 
+    /** This node has begun to serve a group as its leader, or leads it no more; to be reported. */
+    default void serves(GroupId group, boolean serves) {}
+
     /** This node leads the system group from now on (in the round given), or does so no more. */
     void systemLeadership(boolean leads, long ballotRound);
 

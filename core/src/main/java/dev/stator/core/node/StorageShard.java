@@ -1,5 +1,6 @@
 package dev.stator.core.node;
 
+import dev.stator.replication.GroupMessage;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.partition.ItemCache;
@@ -61,6 +62,8 @@ public final class StorageShard {
     private final RouteReporter routes;
     private final Checkpoints checkpoints;
     private final LogBudget logs;
+    private final Intake intake;
+    private final HandOver handOver;
 
     private final NavigableMap<GroupId, HostedReplica> replicas = new TreeMap<>();
     private final SequencedMap<GroupId, ReplicaRecord.Dropped> dropped = new TreeMap<>();
@@ -93,7 +96,7 @@ public final class StorageShard {
     private final ArrayDeque<LogTicket> tickets = new ArrayDeque<>();
 
     private long recordsSynced;
-    private long resignedForStoreNanos;
+
     private long lastCallId;
     private long nowNanos;
     private boolean started;
@@ -131,13 +134,14 @@ public final class StorageShard {
     private record LogTicket(
             @Nullable HostedReplica replica,
             @Nullable StoreBatch removal,
-            @Nullable Envelope answer) {}
+            @Nullable Envelope answer,
+            long bytes) {}
 
     public StorageShard(Setup setup, ShardPort port, long nowNanos) {
         this.setup = setup;
         this.port = port;
         this.nowNanos = nowNanos;
-        this.resignedForStoreNanos = nowNanos;
+
         this.lastCallId = setup.incarnation() << INCARNATION_SHIFT;
         this.address = new Address(setup.self(), Address.Role.STORAGE, setup.index());
         this.leases =
@@ -150,6 +154,8 @@ public final class StorageShard {
         this.itemCache = new ItemCache(setup.itemCacheBytes());
         this.checkpoints = new Checkpoints(setup.limits().retainedBytes());
         this.logs = new LogBudget(setup.limits(), nowNanos);
+        this.intake = new Intake(setup.limits(), port, logs);
+        this.handOver = new HandOver(this, replicas.values());
         this.reports = new Reports(address, port, peers, nowNanos);
         this.routes = reports.routes();
     }
@@ -315,17 +321,8 @@ public final class StorageShard {
         }
         Address from = envelope.from();
         switch (envelope.message()) {
-            case Message.Replication(GroupId group, var message) -> {
-                HostedReplica replica = replicas.get(group);
-                if (replica == null) {
-                    ReplicationGroup.answerWithoutReplica(setup.self(), message)
-                            .ifPresent(
-                                    answer -> answer(from, new Message.Replication(group, answer)));
-                } else if (!replica.stopped()) {
-                    awake.add(replica);
-                    replica.onMessage(from.node(), message);
-                }
-            }
+            case Message.Replication(GroupId group, var message) ->
+                    onGroupMessage(from, group, message);
             case Message.BetweenNodes(NodeMessage message) -> onNodeMessage(from.node(), message);
             case Message.PartitionCall call -> {
                 HostedReplica replica = replicas.get(call.group());
@@ -379,6 +376,21 @@ public final class StorageShard {
         }
     }
 
+    private void onGroupMessage(Address from, GroupId group, GroupMessage message) {
+        HostedReplica replica = replicas.get(group);
+        if (replica == null) {
+            ReplicationGroup.answerWithoutReplica(setup.self(), message)
+                    .ifPresent(answer -> answer(from, new Message.Replication(group, answer)));
+        } else if (!replica.stopped()) {
+            awake.add(replica);
+            replica.onMessage(from.node(), message);
+            if (message instanceof GroupMessage.HandedOver handedOver
+                    && handOver.succeeds(replica, handedOver)) {
+                awake.tickNow(replica, nowNanos);
+            }
+        }
+    }
+
     private void onIndexMessage(GroupId group, Address from, IndexMessage message) {
         HostedReplica replica = replicas.get(group);
         if (replica != null) {
@@ -425,6 +437,7 @@ public final class StorageShard {
         while (recordsSynced < records) {
             recordsSynced++;
             LogTicket ticket = tickets.remove();
+            intake.synced(ticket.bytes());
             if (ticket.replica() != null) {
                 ticket.replica().onRecordPersisted();
                 touched.add(ticket.replica());
@@ -456,6 +469,7 @@ public final class StorageShard {
         if (replica != null && !replica.stopped()) {
             awake.add(replica);
             replica.onApplied(lsn);
+            handOver.onApplied(replica);
         }
     }
 
@@ -508,28 +522,13 @@ public final class StorageShard {
         }
         leases.onTick(now, this::sendToNode);
         watchPeers();
-        watchLeaderships();
-        logs.onTick(replicas.values(), awake.onTick(now, port.mayLead()), now);
-        checkpoints.onTick(now);
+        handOver.onTick();
+        logs.onTick(replicas.values(), awake.onTick(now, handOver.mayCampaign()), now);
+        if (intake.walHasRoomToSpare()) {
+            checkpoints.onTick(now);
+        }
         snapshots.onTick();
         reports.onTick(replicas, now);
-    }
-
-    /**
-     * Where the store has been behind for long, another node may do better; or none, for a while.
-     * So it is where this node is not to lead.
-     */
-    private void watchLeaderships() {
-        long patienceNanos = setup.timing().stallNanos();
-        boolean isToResign =
-                !port.mayLead()
-                        ? replicas.values().stream().anyMatch(HostedReplica::leads)
-                        : port.storeBehindNanos() >= patienceNanos
-                                && nowNanos - resignedForStoreNanos >= patienceNanos;
-        if (isToResign) {
-            resignedForStoreNanos = nowNanos;
-            resignAll(nowNanos);
-        }
     }
 
     /**
@@ -585,10 +584,10 @@ public final class StorageShard {
         }
     }
 
-    /** The same in good order; to be called until others lead all groups, which it returns. */
+    /** The same in good order, before a stop; to be called until it returns true. */
     public boolean handOver(long now) {
         nowNanos = now;
-        return HandOver.isDone(replicas.values(), this);
+        return handOver.advance();
     }
 
     /** The end: no event comes any more, and nothing reads the store. */
@@ -615,7 +614,7 @@ public final class StorageShard {
     }
 
     private void appendTombstone(ReplicaRecord.Dropped tombstone, @Nullable StoreBatch removal) {
-        tickets.add(new LogTicket(null, removal, null));
+        tickets.add(new LogTicket(null, removal, null, intake.appended(tombstone, nowNanos)));
         port.appendLog(tombstone.descriptor().group(), tombstone);
     }
 
@@ -627,7 +626,7 @@ public final class StorageShard {
     // ---- For the replicas and the parts of this shard
 
     void appendLog(HostedReplica replica, ReplicaRecord record) {
-        tickets.add(new LogTicket(replica, null, null));
+        tickets.add(new LogTicket(replica, null, null, intake.appended(record, nowNanos)));
         port.appendLog(replica.descriptor().group(), record);
     }
 
@@ -659,7 +658,7 @@ public final class StorageShard {
         if (last == null) {
             port.send(answer);
         } else if (last.answer() == null) {
-            tickets.add(new LogTicket(last.replica(), last.removal(), answer));
+            tickets.add(new LogTicket(last.replica(), last.removal(), answer, last.bytes()));
         } else {
             tickets.add(last); // The caller repeats its request; by then the record is durable.
         }
@@ -675,6 +674,7 @@ public final class StorageShard {
     }
 
     void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads) {
+        handOver.leadershipChanged(replica, leads);
         if (replica.id().equals(GroupId.SYSTEM)) {
             port.systemLeadership(leads, ballot.round());
         }
@@ -730,6 +730,10 @@ public final class StorageShard {
 
     LogBudget logs() {
         return logs;
+    }
+
+    Intake intake() {
+        return intake;
     }
 
     ItemCache itemCache() {

@@ -34,6 +34,9 @@ public final class FeatureLevel {
 
     public static final int SNAPSHOT_FILES = 5;
 
+    /** A leader that resigns names its successors. */
+    public static final int SUCCESSORS = 5;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = SNAPSHOT_FILES;
 
@@ -51,6 +54,9 @@ public final class FeatureLevel {
 
     /** The level that a node must know to read the message. */
     public static int of(Message message) {
+        if (message instanceof Message.Replication(var _, GroupMessage.HandedOver _)) {
+            return SUCCESSORS;
+        }
         boolean endsShard =
                 message instanceof IndexMessage.EndShard
                         || (message instanceof Message.PartitionAnswer answer

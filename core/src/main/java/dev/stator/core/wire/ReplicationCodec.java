@@ -37,6 +37,7 @@ final class ReplicationCodec {
     private static final int LEFT = 15;
     private static final int UNFILLED = 16;
     private static final int LOG_START = 17;
+    private static final int HANDED_OVER = 18;
 
     private static final int HEARTBEAT = 1;
     private static final int HEARTBEAT_ANSWER = 2;
@@ -112,6 +113,7 @@ final class ReplicationCodec {
             }
             case GroupMessage.Unfilled ignored -> start(writer, UNFILLED, message);
             case GroupMessage.LogStart logStart -> write(writer, logStart);
+            case GroupMessage.HandedOver handedOver -> write(writer, handedOver);
             case GroupMessage.Left ignored -> start(writer, LEFT, message);
             case GroupMessage.Removed(var ballot, long lsn) -> {
                 start(writer, REMOVED, message);
@@ -164,6 +166,7 @@ final class ReplicationCodec {
                             reader.readVarint(),
                             Fields.readBallot(reader),
                             readConfiguration(reader));
+            case HANDED_OVER -> readHandedOver(reader, ballot);
             case LEFT -> new GroupMessage.Left(ballot);
             case REMOVED -> new GroupMessage.Removed(ballot, reader.readVarint());
             default -> throw Fields.unknown("kind of group message", kind);
@@ -177,6 +180,16 @@ final class ReplicationCodec {
         writer.writeVarint(logStart.configuration().lsn());
         Fields.writeBallot(writer, logStart.configuration().ballot());
         writer.writeBytes(logStart.configuration().encode());
+    }
+
+    private static void write(BinaryWriter writer, GroupMessage.HandedOver handedOver) {
+        start(writer, HANDED_OVER, handedOver);
+        Fields.writeList(writer, handedOver.successors(), Fields::writeNode);
+    }
+
+    private static GroupMessage readHandedOver(BinaryReader reader, Ballot ballot) {
+        return new GroupMessage.HandedOver(
+                ballot, Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode));
     }
 
     private static Configuration readConfiguration(BinaryReader reader) {

@@ -391,14 +391,12 @@ class StorageShardTest extends ShardFixture {
         shard.onTick(patienceNanos);
         assertThat(shard.status(0).getFirst().leads()).as("another node may do better").isFalse();
 
-        long now = leadAgain(patienceNanos);
-        shard.onTick(now);
-        assertThat(shard.status(0).getFirst().leads()).as("the others do no better").isTrue();
         shard.onTick(2 * patienceNanos);
-        assertThat(shard.status(0).getFirst().leads()).isFalse();
+        shard.onLogSynced(effects.records, 2 * patienceNanos);
+        assertThat(shard.status(0).getFirst().leads()).as("it could serve nothing").isFalse();
 
         effects.storeBehindNanos = 0;
-        now = leadAgain(2 * patienceNanos);
+        long now = leadAgain(2 * patienceNanos);
         effects.mayLead = false;
         shard.onTick(now);
         for (int i = 0; i < 100; i++) {
@@ -407,6 +405,38 @@ class StorageShardTest extends ShardFixture {
             shard.onTick(now);
             shard.onLogSynced(effects.records, now);
         }
+    }
+
+    @Test
+    void aLeaderWhoseWalIsFullTakesNoWritesAndResignsAfterAWhile() {
+        shard.start(Map.of(), 0);
+        shard.host(replica(A));
+        shard.onTick(0);
+        shard.onLogSynced(effects.records, 0);
+        shard.flush(0);
+        shard.onLogSynced(effects.records, 0);
+        shard.onStoreApplied(GROUP, 1, 0);
+        shard.host(new ReplicaDescriptor(OTHER_GROUP, 2, KeyRange.ALL, replica(B, A, C).members()));
+        fillWal(1);
+        assertThat(write("a")).isInstanceOf(PartitionResponse.Unavailable.class);
+        assertThat(write("b")).as("after the sync").isInstanceOf(PartitionResponse.Written.class);
+
+        fillWal(2);
+        shard.onTick(Timing.DEFAULT.stallNanos() - 1);
+        assertThat(shard.status(0).getFirst().leads()).isTrue();
+        shard.onTick(Timing.DEFAULT.stallNanos());
+        assertThat(shard.status(0).getFirst().leads()).isFalse();
+    }
+
+    /** By an entry of another group. */
+    private void fillWal(long lsn) {
+        byte[] large = new byte[(int) Limits.DEFAULT.unsyncedBytes()];
+        List<LogEntry> entries = List.of(new LogEntry(lsn, LED_BY_B, LogEntry.Kind.COMMAND, large));
+        deliver(
+                B,
+                new Message.Replication(
+                        OTHER_GROUP,
+                        new GroupMessage.Accept(LED_BY_B, lsn - 1, LED_BY_B, entries, 0, 0, 1)));
     }
 
     private long leadAgain(long fromNanos) {

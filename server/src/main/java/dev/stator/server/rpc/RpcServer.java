@@ -1,5 +1,6 @@
 package dev.stator.server.rpc;
 
+import java.util.function.ObjIntConsumer;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
@@ -70,7 +71,7 @@ public final class RpcServer implements AutoCloseable {
             UUID cluster,
             NodeId self,
             Admission admission,
-            Consumer<Envelope> receiver,
+            ObjIntConsumer<Envelope> receiver,
             AnnouncedLevels levels) {}
 
     /** Decides whether another node may take part; called by a thread that may wait for a disk. */
@@ -146,9 +147,12 @@ public final class RpcServer implements AutoCloseable {
         onHello = receiver;
     }
 
-    /** Takes the messages that are meant for this node of this cluster; called by an event loop. */
+    /**
+     * Takes the messages that are meant for this node of this cluster, each with its length; called
+     * by an event loop.
+     */
     public void onMessage(
-            UUID cluster, NodeId self, Admission admission, Consumer<Envelope> receiver) {
+            UUID cluster, NodeId self, Admission admission, ObjIntConsumer<Envelope> receiver) {
         onMessage(cluster, self, admission, receiver, new AnnouncedLevels());
     }
 
@@ -157,7 +161,7 @@ public final class RpcServer implements AutoCloseable {
             UUID cluster,
             NodeId self,
             Admission admission,
-            Consumer<Envelope> receiver,
+            ObjIntConsumer<Envelope> receiver,
             AnnouncedLevels levels) {
         membership = new Membership(cluster, self, admission, receiver, levels);
     }
@@ -231,9 +235,12 @@ public final class RpcServer implements AutoCloseable {
                 return;
             }
             byte[] content = assembly.add(frame);
-            Envelope envelope = content == null ? null : MessageCodec.decode(content);
-            if (envelope != null && mayTell(ctx, messages.from(), envelope.message())) {
-                deliver(messages, own, envelope);
+            if (content == null) {
+                return;
+            }
+            Envelope envelope = MessageCodec.decode(content);
+            if (mayTell(ctx, messages.from(), envelope.message())) {
+                deliver(messages, own, envelope, content.length);
             }
         }
 
@@ -274,7 +281,8 @@ public final class RpcServer implements AutoCloseable {
             ctx.close();
         }
 
-        private void deliver(Greeting.Messages between, Membership own, Envelope envelope) {
+        private void deliver(
+                Greeting.Messages between, Membership own, Envelope envelope, int bytes) {
             if (!envelope.from().node().equals(between.from())
                     || !envelope.to().node().equals(own.self())) {
                 throw new BadFrameException(
@@ -285,7 +293,7 @@ public final class RpcServer implements AutoCloseable {
                                         between.from(),
                                         own.self()));
             }
-            own.receiver().accept(envelope);
+            own.receiver().accept(envelope, bytes);
         }
 
         private void greet(ChannelHandlerContext ctx, Frame frame) {

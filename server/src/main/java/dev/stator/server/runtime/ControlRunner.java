@@ -99,12 +99,14 @@ final class ControlRunner implements EventLoop.Owner {
         loop.execute(() -> then.accept(memDs.isCurrent(loop.nowNanos())));
     }
 
-    void deliverToMemDs(Envelope envelope) {
-        loop.execute(() -> memDs.receive(envelope, loop.nowNanos()));
+    void deliverToMemDs(Envelope envelope, int wireBytes) {
+        loop.offer(() -> memDs.receive(envelope, loop.nowNanos()), wireBytes);
     }
 
-    void deliverToAdmin(Envelope envelope) {
-        loop.execute(() -> admin.receive(envelope, loop.nowNanos(), System.currentTimeMillis()));
+    void deliverToAdmin(Envelope envelope, int wireBytes) {
+        loop.offer(
+                () -> admin.receive(envelope, loop.nowNanos(), System.currentTimeMillis()),
+                wireBytes);
     }
 
     /** Another node of this process does not run. */

@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -9,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One owner of state, on one thread: it runs tasks in the order in which they were given, and after
- * each batch of them lets the owner finish what the batch has begun. The queue itself is not
- * bounded; what feeds it is (requests in flight, messages in windows, one answer to each question).
+ * each batch of them lets the owner finish what the batch has begun. What other processes send is
+ * {@linkplain #offer bounded} here; the rest by what feeds it (the bytes of the requests that HTTP
+ * has taken, one completion for each read or write).
  */
 public final class EventLoop implements AutoCloseable {
     /** Tasks that are run before what they caused is written and sent together. */
@@ -21,6 +23,12 @@ public final class EventLoop implements AutoCloseable {
      * nodes that want to be heard.
      */
     private static final long BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** Of the messages of other processes that wait; the last one taken may exceed it. */
+    static final long OFFERED_BYTES_MAX = 64L << 20;
+
+    /** What a message takes in memory besides its bytes on the wire. */
+    private static final int MESSAGE_BYTES = 256;
 
     /** What the owner does besides single tasks. */
     public interface Owner {
@@ -39,6 +47,7 @@ public final class EventLoop implements AutoCloseable {
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Runnable> urgentTasks = new ConcurrentLinkedQueue<>();
+    private final AtomicLong offeredBytes = new AtomicLong();
     private final LongSupplier clock;
     private final Consumer<Throwable> onFailure;
     private final LoopHost thread;
@@ -98,6 +107,29 @@ public final class EventLoop implements AutoCloseable {
     public void execute(Runnable task) {
         tasks.add(task);
         thread.wake();
+    }
+
+    /**
+     * The same for a task that takes a message, unless too many wait.
+     *
+     * @param wireBytes of the message; zero for one of this process, which is always taken
+     * @return false where the task is not run
+     */
+    boolean offer(Runnable task, int wireBytes) {
+        if (wireBytes == 0) {
+            execute(task);
+            return true;
+        }
+        if (offeredBytes.get() >= OFFERED_BYTES_MAX) {
+            return false;
+        }
+        long bytes = (long) MESSAGE_BYTES + wireBytes;
+        offeredBytes.addAndGet(bytes);
+        execute(() -> {
+            offeredBytes.addAndGet(-bytes);
+            task.run();
+        });
+        return true;
     }
 
     /** The same before all tasks that are not urgent. */

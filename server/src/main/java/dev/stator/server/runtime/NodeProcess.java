@@ -115,7 +115,7 @@ final class NodeProcess implements RunningServer {
                         new RpcTransport.Place(genesis.clusterId(), self, files.runs(), levels),
                         addresses.others(nodes.present(), self),
                         new RpcTransport.Io(group, security.tls(), clocks),
-                        this::deliver,
+                        envelope -> deliver(envelope, 0),
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
@@ -303,9 +303,9 @@ final class NodeProcess implements RunningServer {
     }
 
     /** A message of another node. */
-    private void receive(Envelope envelope) {
+    private void receive(Envelope envelope, int wireBytes) {
         silentNodes.heard(envelope.from().node());
-        deliver(envelope);
+        deliver(envelope, wireBytes);
     }
 
     /** What a router asks goes elsewhere at once where the node that it asks is silent. */
@@ -317,11 +317,11 @@ final class NodeProcess implements RunningServer {
         }
     }
 
-    private void deliver(Envelope envelope) {
+    private void deliver(Envelope envelope, int wireBytes) {
         if (envelope.to().role() == Address.Role.ROUTER) {
             routers.ifPresent(all -> all.deliver(envelope));
         } else {
-            node.ifPresent(runtime -> runtime.deliver(envelope));
+            node.ifPresent(runtime -> runtime.deliver(envelope, wireBytes));
         }
     }
 
@@ -339,7 +339,8 @@ final class NodeProcess implements RunningServer {
                         new Envelope(
                                 envelope.to(),
                                 envelope.from(),
-                                new AdminAnswer(callId, FeatureLevel.answerOfOlder(request))));
+                                new AdminAnswer(callId, FeatureLevel.answerOfOlder(request))),
+                        0);
             } else {
                 undelivered(envelope);
             }

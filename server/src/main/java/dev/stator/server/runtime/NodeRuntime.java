@@ -80,7 +80,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private static final long STOP_MILLIS_MAX = 2_000;
 
     /** How long a node that is about to stop waits for others to lead. */
-    private static final long HAND_OVER_MILLIS_MAX = 1_000;
+    private static final long HAND_OVER_MILLIS_MAX = 5_000;
 
     /** How long a close waits for a node that stops by itself: its store is flushed meanwhile. */
     private static final long FAILED_STOP_MILLIS_MAX = 30_000;
@@ -422,6 +422,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
      * is dropped: it may come from anybody who reaches the port, or from a later version.
      */
     public void deliver(Envelope envelope) {
+        deliver(envelope, 0);
+    }
+
+    /** The same for one that came from another process in so many bytes. */
+    void deliver(Envelope envelope, int wireBytes) {
         Address to = envelope.to();
         if (!envelope.message().isFor(to.role()) || bringsReplica(envelope.message())) {
             LOG.warn(
@@ -433,9 +438,9 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
             return;
         }
         switch (to.role()) {
-            case STORAGE -> shards.get(shardFor(envelope)).deliver(envelope);
-            case MEMDS -> control.deliverToMemDs(envelope);
-            case ADMIN -> control.deliverToAdmin(envelope);
+            case STORAGE -> shards.get(shardFor(envelope)).deliver(envelope, wireBytes);
+            case MEMDS -> control.deliverToMemDs(envelope, wireBytes);
+            case ADMIN -> control.deliverToAdmin(envelope, wireBytes);
             case ROUTER ->
                     throw new IllegalArgumentException("routers are not part of a node: " + to);
         }

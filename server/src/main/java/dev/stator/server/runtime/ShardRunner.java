@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ShardRunner implements ShardPort, EventLoop.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
+
+    private static final PartitionResponse TOO_BUSY =
+            new PartitionResponse.Unavailable("too many messages wait for the node");
 
     /** What a shard shares with the rest of its node. */
     interface Node {
@@ -124,13 +128,23 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
 
     // ---- Events, from any thread
 
-    /** Heartbeats do not wait: all groups between two nodes would lose their leases. */
-    void deliver(Envelope envelope) {
+    /**
+     * Heartbeats do not wait: all groups between two nodes would lose their leases. Where too much
+     * waits, a call is refused and another message is lost.
+     *
+     * @param wireBytes see {@link EventLoop#offer}
+     */
+    void deliver(Envelope envelope, int wireBytes) {
         Runnable task = () -> shard.onMessage(envelope, loop.nowNanos());
         if (envelope.message() instanceof Message.BetweenNodes) {
             loop.executeFirst(task);
-        } else {
-            loop.execute(task);
+        } else if (!loop.offer(task, wireBytes)
+                && envelope.message() instanceof Message.PartitionCall call) {
+            node.send(
+                    new Envelope(
+                            envelope.to(),
+                            envelope.from(),
+                            new Message.PartitionAnswer(call.callId(), TOO_BUSY)));
         }
     }
 
@@ -198,16 +212,16 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public void afterBatch(long nowNanos) {
         shard.flush(nowNanos);
+        if (handedOver != null && shard.handOver(nowNanos)) {
+            handedOver.run();
+            handedOver = null;
+        }
     }
 
     @Override
     public void onTick(long nowNanos) {
         shard.onTick(nowNanos);
         logBytes = shard.logBytes();
-        if (handedOver != null && shard.handOver(nowNanos)) {
-            handedOver.run();
-            handedOver = null;
-        }
     }
 
     @Override
@@ -416,6 +430,11 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public void systemLeadership(boolean leads, long ballotRound) {
         node.systemLeadership(leads, ballotRound);
+    }
+
+    @Override
+    public void serves(GroupId group, boolean serves) {
+        LOG.debug(serves ? "{} is led here" : "{} is led here no more", group);
     }
 
     @Override

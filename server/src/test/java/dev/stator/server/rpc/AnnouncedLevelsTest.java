@@ -62,7 +62,11 @@ class AnnouncedLevelsTest {
                         new RpcTransport.Io(group, Optional.empty(), new WallClocks()));
         parts.push(server);
         server.onMessage(
-                CLUSTER, TWO, (_, _) -> connections.incrementAndGet() > 0, received::add, two);
+                CLUSTER,
+                TWO,
+                (_, _) -> connections.incrementAndGet() > 0,
+                (envelope, _) -> received.add(envelope),
+                two);
         RpcTransport transport =
                 new RpcTransport(
                         new RpcTransport.Place(CLUSTER, ONE, new RunHistory(1, List.of(1L)), one),

@@ -103,7 +103,7 @@ class RpcTlsTest {
     /** Node two. */
     private RpcServer server(Optional<RpcTls> tls) throws IOException {
         RpcServer server = new RpcServer(ANY_PORT, io(tls));
-        server.onMessage(CLUSTER, TWO, (_, _) -> true, received::add);
+        server.onMessage(CLUSTER, TWO, (_, _) -> true, (envelope, _) -> received.add(envelope));
         server.onHello(hellos::add);
         parts.push(server);
         return server;

@@ -84,7 +84,11 @@ class RpcTransportTest {
     private RpcServer server(InetSocketAddress address, UUID cluster, NodeId self)
             throws IOException {
         RpcServer server = new RpcServer(address, io(PATIENT));
-        server.onMessage(cluster, self, (_, runs) -> runs.name() != FORGOTTEN, received::add);
+        server.onMessage(
+                cluster,
+                self,
+                (_, runs) -> runs.name() != FORGOTTEN,
+                (envelope, _) -> received.add(envelope));
         parts.push(server);
         return server;
     }
@@ -324,7 +328,7 @@ class RpcTransportTest {
         });
         assertThat(received).isEmpty();
 
-        starting.onMessage(CLUSTER, TWO, (_, _) -> true, received::add);
+        starting.onMessage(CLUSTER, TWO, (_, _) -> true, (envelope, _) -> received.add(envelope));
 
         connect(transport);
     }
@@ -391,7 +395,7 @@ class RpcTransportTest {
     @Test
     void signsOfLifeKeepAnIdleConnectionOpen() throws Exception {
         RpcServer server = new RpcServer(ANY_PORT, io(new Liveness(50, 500)));
-        server.onMessage(CLUSTER, TWO, (_, _) -> true, received::add);
+        server.onMessage(CLUSTER, TWO, (_, _) -> true, (envelope, _) -> received.add(envelope));
         parts.push(server);
         RpcTransport transport = transport(server.address(), new Liveness(50, 500));
         connect(transport);

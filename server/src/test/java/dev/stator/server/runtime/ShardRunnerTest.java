@@ -1,5 +1,12 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Address;
+import dev.stator.model.key.PlacementKey;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ShardPort;
@@ -50,6 +57,7 @@ class ShardRunnerTest {
     private final MemoryPartitionStore store = new MemoryPartitionStore();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final EventLoop loop = new EventLoop(new LoopThread("shard"), failure::complete);
+    private final Queue<Envelope> sent = new ConcurrentLinkedQueue<>();
     private Node node;
     private ShardRunner runner;
 
@@ -72,7 +80,9 @@ class ShardRunnerTest {
         }
 
         @Override
-        public void send(Envelope envelope) {}
+        public void send(Envelope envelope) {
+            sent.add(envelope);
+        }
 
         @Override
         public RecordLog log() {
@@ -274,5 +284,46 @@ class ShardRunnerTest {
         assertThat(value.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isEqualTo(VALUE);
         assertThat(view.position(GROUP).appliedLsn()).isEqualTo(1);
         view.close();
+    }
+
+    @Test
+    void callsOfOtherProcessesAreRefusedWhileTooManyBytesWait() throws Exception {
+        int quarter = (int) (EventLoop.OFFERED_BYTES_MAX / 4);
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        loop.execute(goOn::join);
+        for (int id = 1; id <= 5; id++) {
+            runner.deliver(call(id), quarter);
+        }
+        runner.deliver(call(6), 0);
+        List<Long> refused = answered(PartitionResponse.Unavailable.class);
+        goOn.complete(null);
+        settle();
+        runner.deliver(call(7), quarter);
+        settle();
+
+        assertThat(refused).containsExactly(5L);
+        assertThat(answered(PartitionResponse.NotHere.class))
+                .containsExactly(1L, 2L, 3L, 4L, 6L, 7L);
+    }
+
+    private static Envelope call(long id) {
+        return new Envelope(
+                new Address(SELF, Address.Role.ROUTER, 0),
+                Address.storage(SELF),
+                new Message.PartitionCall(
+                        id,
+                        GROUP,
+                        new PartitionRequest.Get(PlacementKey.FIRST, true, Optional.empty())));
+    }
+
+    private List<Long> answered(Class<? extends PartitionResponse> kind) {
+        List<Long> ids = new ArrayList<>();
+        for (Envelope envelope : sent) {
+            if (envelope.message() instanceof Message.PartitionAnswer(long id, var response)
+                    && kind.isInstance(response)) {
+                ids.add(id);
+            }
+        }
+        return ids;
     }
 }

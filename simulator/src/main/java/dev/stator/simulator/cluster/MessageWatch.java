@@ -100,6 +100,7 @@ final class MessageWatch {
             case GroupMessage.LogStart _ -> happened(RareEvent.LOG_REPLICA_STARTED);
             case GroupMessage.Inquiry _,
                     GroupMessage.Unfilled _,
+                    GroupMessage.HandedOver _,
                     GroupMessage.Prepare _,
                     GroupMessage.Promise _,
                     GroupMessage.Fetch _,

@@ -110,6 +110,14 @@ final class NodeProcess {
         router.know(nodes.nodes());
     }
 
+    void handOver() {
+        run(() -> shards.forEach(ShardProcess::handOver));
+    }
+
+    boolean hasHandedOver() {
+        return shards.stream().allMatch(ShardProcess::hasHandedOver);
+    }
+
     /** Of another node, as far as this one has heard of it. */
     Optional<RunHistory> lastRunOf(UUID node) {
         return files.peerRuns().latest(node);

@@ -56,6 +56,8 @@ final class ShardProcess implements ShardPort {
     private long tickAtNanos;
     private long tickPlans;
     private boolean flushPlanned;
+    private boolean stopping;
+    private boolean handedOver;
     private long readsBegun;
     private long lastReadEnded;
     private int openViews;
@@ -177,7 +179,17 @@ final class ShardProcess implements ShardPort {
     private void flush() {
         flushPlanned = false;
         shard.flush(process.clockNanos());
+        handedOver = stopping && (handedOver || shard.handOver(process.clockNanos()));
         settled();
+    }
+
+    /** Begins to give up its leaderships, as before a stop. */
+    void handOver() {
+        event(_ -> stopping = true);
+    }
+
+    boolean hasHandedOver() {
+        return handedOver;
     }
 
     private void settled() {

@@ -71,6 +71,9 @@ public final class SimulatedNode {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
+    /** For how long a node that stops still answers, after its hand-over. */
+    private static final long LAST_ANSWERS_NANOS = 100 * NANOS_PER_MILLI;
+
     private final SimulatedCluster cluster;
     private final ClusterNode place;
     private final UUID uuid;
@@ -305,6 +308,28 @@ public final class SimulatedNode {
         lost = true;
         simulation().happened(event);
         simulation().note("node " + name() + " is lost: " + cause.getMessage());
+    }
+
+    /** Ends the process in good order: it hands its leaderships over first. */
+    public void stop(Runnable then) {
+        NodeProcess stopping = process;
+        if (stopping != null) {
+            stopping.handOver();
+            endWhenHandedOver(stopping, then);
+        }
+    }
+
+    private void endWhenHandedOver(NodeProcess stopping, Runnable then) {
+        if (!stopping.hasHandedOver()) {
+            stopping.after(NANOS_PER_MILLI, () -> endWhenHandedOver(stopping, then));
+            return;
+        }
+        stopping.after(
+                LAST_ANSWERS_NANOS,
+                () -> {
+                    crash(Crash.PROCESS);
+                    then.run();
+                });
     }
 
     public void crash(Crash kind) {

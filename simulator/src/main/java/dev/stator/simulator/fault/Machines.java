@@ -53,7 +53,11 @@ final class Machines {
     // ---- Crashes
 
     void crash() {
-        int dice = random.nextInt(10);
+        int dice = random.nextInt(11);
+        if (dice == 10) {
+            restartInGoodOrder();
+            return;
+        }
         int count = dice < 6 ? 1 : dice < 8 ? 2 : cluster.nodes().size();
         SimulatedNode.Crash kind =
                 random.nextInt(3) == 0 ? SimulatedNode.Crash.PROCESS : SimulatedNode.Crash.POWER;
@@ -71,6 +75,12 @@ final class Machines {
                         : count == 2 ? RareEvent.CRASH_OF_TWO : RareEvent.CRASH_OF_ALL);
         simulation.note(
                 "crash of " + names + (kind == SimulatedNode.Crash.POWER ? " (power)" : ""));
+    }
+
+    private void restartInGoodOrder() {
+        SimulatedNode node = anyNode();
+        simulation.note(node.name() + " is restarted in good order");
+        node.stop(node::start);
     }
 
     /** One node loses power or is killed, and is started again before so many milliseconds. */

@@ -275,6 +275,7 @@ public final class ProtocolRecorder implements ClusterObserver {
                         GroupMessage.Unfilled _,
                         GroupMessage.LogStart _,
                         GroupMessage.Left _,
+                        GroupMessage.HandedOver _,
                         GroupMessage.Resigned _ -> {}
             }
         }

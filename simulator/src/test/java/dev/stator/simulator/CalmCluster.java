@@ -1,0 +1,199 @@
+package dev.stator.simulator;
+
+import dev.stator.replication.NodeId;
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.ExpressionAttributes;
+import dev.stator.core.operations.api.PutItemRequest;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
+import dev.stator.core.operations.api.ReturnValue;
+import dev.stator.core.operations.api.WriteCondition;
+import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemImage;
+import dev.stator.model.history.ItemKey;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Limits;
+import dev.stator.replication.Timing;
+import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.check.Guarantees;
+import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.ClusterObserver;
+import dev.stator.simulator.cluster.NetworkConditions;
+import dev.stator.simulator.cluster.NodeConditions;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.UsualConditions;
+import dev.stator.simulator.engine.Latency;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.Trace;
+import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.workload.Workload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A simulated cluster with one table, to which nothing happens but what a test does. */
+abstract class CalmCluster {
+    static final long MILLIS = 1_000_000;
+    static final long SECOND = 1_000 * MILLIS;
+    private static final String TABLE = "accounts";
+
+    static final UsualConditions USUAL =
+            new UsualConditions(
+                    new NodeConditions(
+                            Latency.micros(200, 2_000),
+                            Latency.micros(20, 500),
+                            Latency.micros(5, 300),
+                            Latency.micros(300_000, 4_000_000),
+                            64 << 20),
+                    NetworkConditions.calm(Latency.micros(100, 1_000)),
+                    Limits.DEFAULT,
+                    false,
+                    false,
+                    AutoAdmin.StreamPeriods.DEFAULT.shardMillis());
+
+    final Simulation simulation;
+    final SimulatedCluster cluster;
+    final List<String> failures = new ArrayList<>();
+
+    /** For how long groups were served by nobody, each time that it has ended. */
+    final List<Long> gapsNanos = new ArrayList<>();
+
+    /** Writes without an answer. */
+    int underWay;
+
+    /** Of the writes that were answered. */
+    long slowestNanos;
+
+    private final Map<NodeId, List<GroupId>> servedBy = new TreeMap<>();
+    private final Map<GroupId, Long> servedAtNanos = new TreeMap<>();
+
+    CalmCluster(int nodes) {
+        simulation = new Simulation(1, new Trace(0, _ -> {}));
+        cluster =
+                new SimulatedCluster(
+                        simulation,
+                        new SimulatedCluster.Setup(
+                                nodes, 0, false, 1, Timing.DEFAULT, USUAL, PlantedBug.NONE),
+                        new Observer());
+    }
+
+    private final class Observer implements ClusterObserver {
+        @Override
+        public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
+            List<GroupId> served =
+                    replicas.stream()
+                            .filter(ReplicaStatus::serves)
+                            .map(ReplicaStatus::group)
+                            .toList();
+            for (GroupId before : servedBy.getOrDefault(node.id(), List.of())) {
+                servedAtNanos.put(before, simulation.nowNanos());
+            }
+            for (GroupId group : served) {
+                Long lastNanos = servedAtNanos.put(group, simulation.nowNanos());
+                if (lastNanos != null && lastNanos < simulation.nowNanos()) {
+                    gapsNanos.add(simulation.nowNanos() - lastNanos);
+                }
+            }
+            servedBy.put(node.id(), served);
+        }
+
+        @Override
+        public void applied(SimulatedNode node, StoreBatch batch) {}
+
+        @Override
+        public void crashed(SimulatedNode node) {}
+
+        @Override
+        public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
+            failures.add(node.name() + ", " + group + ": " + reason);
+        }
+
+        @Override
+        public void failed(SimulatedNode node, Throwable cause) {
+            failures.add(node.name() + ": " + cause);
+        }
+
+        @Override
+        public void cannotStart(SimulatedNode node, Throwable cause) {
+            failures.add(node.name() + ": " + cause);
+        }
+    }
+
+    void createTable(int partitions) {
+        cluster.nodes().forEach(SimulatedNode::start);
+        simulation.runFor(SECOND);
+        Workload workload =
+                new Workload(cluster, new Checkers(simulation, new Guarantees(simulation, true)));
+        workload.createWideTable(TABLE, partitions);
+        while (!workload.tablesReady()) {
+            assertThat(simulation.nowNanos()).isLessThan(20 * SECOND);
+            simulation.runFor(100 * MILLIS);
+        }
+        simulation.runFor(3 * SECOND);
+    }
+
+    /** In which ballot each group is served. */
+    SortedMap<GroupId, Ballot> leaders() {
+        SortedMap<GroupId, Ballot> leaders = new TreeMap<>();
+        for (SimulatedNode node : cluster.nodes()) {
+            for (ReplicaStatus replica : node.replicas()) {
+                if (replica.serves()) {
+                    leaders.put(replica.group(), replica.leaderBallot());
+                }
+            }
+        }
+        return leaders;
+    }
+
+    void write(SimulatedNode router, int item) {
+        ItemKey key = new ItemKey(TABLE, "item" + item, "one");
+        ApiRequest put =
+                new PutItemRequest(
+                        TABLE,
+                        ItemForm.item(
+                                key, ItemImage.of(OptionalLong.of(1), OptionalLong.empty()), 1, 0),
+                        WriteCondition.NONE,
+                        ExpressionAttributes.NONE,
+                        new WriteReturns(
+                                ReturnValue.NONE,
+                                ReturnConsumedCapacity.NONE,
+                                ReturnItemCollectionMetrics.NONE));
+        underWay++;
+        long sentNanos = simulation.nowNanos();
+        boolean sent =
+                router.request(
+                        new ClientCall() {
+                            @Override
+                            public void answered(ApiResponse response) {
+                                underWay--;
+                                slowestNanos =
+                                        Math.max(slowestNanos, simulation.nowNanos() - sentNanos);
+                            }
+
+                            @Override
+                            public void failed(ApiError error) {
+                                failures.add(key + " by way of " + router.name() + ": " + error);
+                            }
+
+                            @Override
+                            public void lost() {
+                                failures.add(key + ": the router of " + router.name() + " ended");
+                            }
+                        },
+                        put);
+        assertThat(sent).isTrue();
+    }
+}
