@@ -22,6 +22,9 @@ final class LogRetention {
     /** What is not used for so long is lost. */
     private static final long SAVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+    /** For how long the log is kept for a snapshot that was broken off; that slows nobody down. */
+    private static final long RESUME_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
     private final Acceptor acceptor;
     private final Limits limits;
     private final Leases leases;
@@ -92,15 +95,19 @@ final class LogRetention {
     /** Cuts what nobody needs, and what the log has no room for. */
     void update(long nowNanos) {
         allow(nowNanos);
-        cut(acceptor.log().sizeBytes() > limits.retainedBytes(), nowNanos);
+        cut(true, nowNanos);
     }
 
     /** Cuts all that may go, whoever lags. */
     void leaveBehind(long nowNanos) {
-        cut(true, nowNanos);
+        cut(false, nowNanos);
     }
 
-    private void cut(boolean leavesBehind, long nowNanos) {
+    /**
+     * @param hasRoom whether the node has room for its logs
+     */
+    private void cut(boolean hasRoom, long nowNanos) {
+        boolean leavesBehind = !hasRoom || acceptor.log().sizeBytes() > limits.retainedBytes();
         long wanted = Math.min(flushedByTwo(), acceptor.committedLsn());
         long safe = wanted;
         somebodyCatchesUp = false;
@@ -112,6 +119,10 @@ final class LogRetention {
             somebodyCatchesUp |= catchesUp;
             if (catchesUp || !leavesBehind) {
                 wanted = Math.min(wanted, follower.neededAboveLsn());
+            }
+            long resumedAboveLsn = follower.resumedAboveLsn(RESUME_NANOS_MAX, nowNanos);
+            if (hasRoom && acceptor.log().sizeBytes() < limits.catchUpBytes()) {
+                wanted = Math.min(wanted, resumedAboveLsn);
             }
         }
         if (wanted > trimLsn) {

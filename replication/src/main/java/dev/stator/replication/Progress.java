@@ -62,6 +62,14 @@ final class Progress {
     /** What the last snapshot ends with, until the member has caught up from there; or NONE. */
     private long snapshotLsn = NONE;
 
+    /** Where the last snapshot had come to, whole or not; or NONE. */
+    private long resumeLsn = NONE;
+
+    /** When a snapshot was last seen under way; before that, when this leader first looked. */
+    private long resumableSinceNanos;
+
+    private boolean wasLookedAt;
+
     /** What a member that catches up had when that was last looked at, and since when. */
     private long caughtUpLsn;
 
@@ -211,7 +219,8 @@ final class Progress {
 
     void snapshotBegins(long lsn) {
         snapshotUnderWay = true;
-        snapshotLsn = lsn;
+        snapshotLsn = Math.max(lsn, cutLsn);
+        resumeLsn = snapshotLsn;
     }
 
     /**
@@ -233,6 +242,20 @@ final class Progress {
         // While it takes a snapshot the member has the log above that, and no items below.
         long needed = snapshotUnderWay ? snapshotLsn : Math.max(snapshotLsn, matchLsn);
         return needed < cutLsn ? Long.MAX_VALUE : needed;
+    }
+
+    /**
+     * Above which LSN the log lets a snapshot go on that was broken off a while ago at most. Of one
+     * that an earlier leader has sent nothing is known, so all of the log may be needed.
+     */
+    long resumedAboveLsn(long patienceNanos, long nowNanos) {
+        if (snapshotUnderWay || !wasLookedAt) {
+            wasLookedAt = true;
+            resumableSinceNanos = nowNanos;
+        }
+        long needed = resumeLsn == NONE ? cutLsn : resumeLsn;
+        boolean waits = storesItems && !flushes() && nowNanos - resumableSinceNanos < patienceNanos;
+        return waits && needed >= cutLsn ? needed : Long.MAX_VALUE;
     }
 
     /** Once it has all that the log would be cut to without it, the member is like any other. */

@@ -13,6 +13,7 @@ import dev.stator.simulator.check.ReplicasEqualChecker;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Nemesis;
@@ -101,6 +102,8 @@ public final class SimulationRun {
         this.moving = swarm.moving() || options.bug().needsMoves();
         boolean mustRoll = options.bug().needsRollOver();
         this.rolling = streamed && (swarm.rolling() || mustRoll);
+        UsualConditions usual =
+                options.bug().needsSnapshots() ? swarm.usual().withManySnapshots() : swarm.usual();
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(
                         moving ? FOUNDERS_WHERE_REPLICAS_MOVE : FOUNDERS,
@@ -108,7 +111,7 @@ public final class SimulationRun {
                         swarm.specialized() && options.bug() == PlantedBug.NONE,
                         swarm.shards(),
                         Timing.DEFAULT,
-                        mustRoll ? swarm.usual().withShardMillis(SHARD_MILLIS) : swarm.usual(),
+                        mustRoll ? usual.withShardMillis(SHARD_MILLIS) : usual,
                         options.bug());
         this.cluster =
                 new SimulatedCluster(simulation, setup, watching.watch(checkers, simulation::stop));

@@ -1,7 +1,5 @@
 package dev.stator.simulator;
 
-import dev.stator.replication.NodeId;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.AutoAdmin;
@@ -16,6 +14,7 @@ import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
@@ -23,6 +22,7 @@ import dev.stator.model.history.ItemKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Limits;
+import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Guarantees;
@@ -40,6 +40,7 @@ import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,7 +63,8 @@ abstract class CalmCluster {
                     Limits.DEFAULT,
                     false,
                     false,
-                    AutoAdmin.StreamPeriods.DEFAULT.shardMillis());
+                    AutoAdmin.StreamPeriods.DEFAULT.shardMillis(),
+                    FeatureLevel.HIGHEST);
 
     final Simulation simulation;
     final SimulatedCluster cluster;

@@ -65,13 +65,16 @@ class PlantedBugTest {
         return searches;
     }
 
-    /** Bugs are looked for side by side, so that no search begins a history beyond the last. */
+    /**
+     * Bugs are looked for side by side, so that no search begins a history beyond the last. Those
+     * of snapshots are found by {@code SnapshotCopyTest}.
+     */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @EnumSource(
             value = PlantedBug.class,
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE"})
+            names = {"NONE", "SNAPSHOT_AHEAD_OF_POSITION", "RESUME_ANOTHER_SNAPSHOT"})
     void aPlantedBugIsCaught(PlantedBug bug) {
         Search search = SEARCHES.getOrDefault(bug, Search.anyFaults(1, 0));
         RunOptions options = RunOptions.DEFAULT.withBug(bug).withFaults(search.faults());

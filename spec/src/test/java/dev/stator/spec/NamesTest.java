@@ -38,6 +38,7 @@ class NamesTest {
                     "Leases",
                     "Reconfiguration",
                     "Refilling",
+                    "Copying",
                     "Transactions",
                     "Metadata");
 

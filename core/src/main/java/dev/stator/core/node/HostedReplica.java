@@ -64,10 +64,8 @@ final class HostedReplica
     private final IndexMaintenance indexes;
     private Partition partition;
 
-    /**
-     * The snapshot that is being taken, while the store's content is void; null where it is whole.
-     */
-    private @Nullable Installation installation;
+    /** The store lacks the replica's content, until a snapshot is whole. */
+    private boolean isVoid;
 
     private long recordsPersisted;
 
@@ -89,25 +87,6 @@ final class HostedReplica
      *     replica stops
      */
     private record Doubt(String reason, boolean inStore) {}
-
-    /** A snapshot that is being taken: whose, which one, and what comes next. */
-    private record Installation(
-            NodeId sender, long snapshotId, int nextIndex, boolean awaitsFlush) {
-        /** Numbers of snapshots are unique to their sender only. */
-        boolean isOf(NodeId from, long id) {
-            return sender.equals(from) && snapshotId == id;
-        }
-    }
-
-    /** What became of a chunk. */
-    enum Chunk {
-        IGNORED,
-        TAKEN,
-        COMPLETE
-    }
-
-    private static final Installation NO_SNAPSHOT_YET =
-            new Installation(Ballot.NONE.owner(), 0, 0, false);
 
     /** Who waits for an answer, and under what identifier. */
     private record RemoteCaller(Address address, long callId) implements Caller {}
@@ -132,7 +111,7 @@ final class HostedReplica
         boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
         Partition found = isWhole ? partitionAt(position) : null;
         this.partition = found == null ? new Partition(descriptor, this, shard.itemCache()) : found;
-        this.installation = found == null ? NO_SNAPSHOT_YET : null;
+        this.isVoid = found == null;
     }
 
     /** Null where the store's record of the position cannot be read. */
@@ -147,7 +126,7 @@ final class HostedReplica
 
     /** To be called once the shard knows this replica. */
     void start(StorePosition position) {
-        if (installation == null) {
+        if (!isVoid) {
             PartitionState state = PartitionState.decode(position.state());
             holds(position.appliedLsn(), state.appliedBallot());
             group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
@@ -161,7 +140,7 @@ final class HostedReplica
 
     /** The same for a replica of which the node has lost all, its votes included. */
     void startWithoutLog() {
-        installation = NO_SNAPSHOT_YET;
+        isVoid = true;
         group.loseLog();
     }
 
@@ -171,7 +150,7 @@ final class HostedReplica
      * @param before what the node's last replica of the group has left
      */
     void join(ReplicaRecord.Left before) {
-        installation = NO_SNAPSHOT_YET;
+        isVoid = true;
         group.join(before.promised(), before.lsn(), shard.nowNanos());
     }
 
@@ -202,70 +181,32 @@ final class HostedReplica
     // ---- Snapshots
 
     /**
-     * Takes a chunk of a snapshot if it is the next one. The first one voids what the store holds.
-     */
-    Chunk takeChunk(NodeId from, Message.SnapshotChunk chunk) {
-        if (!shard.port().storeKeepsUp()) {
-            return Chunk.IGNORED; // It is sent again.
-        }
-        Installation current = installation;
-        boolean underWay = current != null && current.isOf(from, chunk.snapshotId());
-        boolean begins = chunk.index() == 0 && !underWay;
-        if (begins) {
-            if (!helps(chunk) || (current != null && current.awaitsFlush())) {
-                return Chunk.IGNORED;
-            }
-            loseItems();
-        } else if (current == null || !underWay || chunk.index() > current.nextIndex()) {
-            return Chunk.IGNORED;
-        } else if (chunk.index() < current.nextIndex()) {
-            return chunk.last() ? Chunk.IGNORED : Chunk.TAKEN;
-        }
-        installation = new Installation(from, chunk.snapshotId(), chunk.index() + 1, chunk.last());
-        List<RangeDelete> cleared = begins ? storeRanges(descriptor) : List.of();
-        long lsn = chunk.last() ? chunk.lsn() : 0;
-        byte[] state = chunk.last() ? chunk.state() : StorePosition.VOID.state();
-        shard.port()
-                .applyToStore(
-                        new StoreBatch(
-                                descriptor.group().value(), lsn, state, chunk.writes(), cleared));
-        if (chunk.last()) {
-            shard.port().logBegins(descriptor.group(), chunk.lsn());
-        }
-        return chunk.last() ? Chunk.COMPLETE : Chunk.TAKEN;
-    }
-
-    /**
      * Whether a snapshot is wanted: not a late one that this replica has got past, nor one that
      * ends below what the log has cut, since the entries in between would be missing.
      */
-    private boolean helps(Message.SnapshotChunk chunk) {
+    boolean isHelpedBy(long snapshotLsn) {
         return !group.leads()
-                && chunk.lsn() >= group.baseLsn()
-                && (installation != null || chunk.lsn() > group.committedLsn());
+                && snapshotLsn >= group.baseLsn()
+                && (isVoid || snapshotLsn > group.committedLsn());
     }
 
     /**
-     * The snapshot is whole and on disk.
+     * A snapshot is whole and on disk.
      *
-     * @return false where another one has taken its place meanwhile
+     * @return false where it is of no use any more
      */
-    boolean snapshotComplete(NodeId from, Message.SnapshotChunk last) {
-        Installation current = installation;
-        if (stopped || current == null || !current.isOf(from, last.snapshotId())) {
-            return false;
-        }
-        if (!group.isMadeWholeBy(last.lsn())) {
-            installation = NO_SNAPSHOT_YET;
+    boolean install(long lsn, byte[] encodedState) {
+        if (!group.isMadeWholeBy(lsn)) {
             markVoid();
             return false;
         }
-        installation = null;
-        partition = new Partition(descriptor, this, shard.itemCache(), last.lsn(), last.state());
-        PartitionState state = PartitionState.decode(last.state());
-        holds(last.lsn(), state.appliedBallot());
-        group.onSnapshotInstalled(last.lsn(), state.appliedBallot(), configuration(state));
+        isVoid = false;
+        partition = new Partition(descriptor, this, shard.itemCache(), lsn, encodedState);
+        PartitionState state = PartitionState.decode(encodedState);
+        holds(lsn, state.appliedBallot());
+        group.onSnapshotInstalled(lsn, state.appliedBallot(), configuration(state));
         shard.joined(this);
+        shard.wake(this);
         return true;
     }
 
@@ -342,6 +283,7 @@ final class HostedReplica
         if (!stopped) {
             group.resign(shard.nowNanos());
             partition.close();
+            shard.snapshots().receiver().forget(id());
             stopped = true;
         }
     }
@@ -368,14 +310,15 @@ final class HostedReplica
      */
     private void giveContentUp() {
         group.resign(shard.nowNanos());
-        installation = NO_SNAPSHOT_YET;
+        shard.snapshots().receiver().forget(id());
         markVoid();
         loseItems();
         shard.wake(this);
     }
 
     /** The change log outlasts the items: it is told up to where it has everything. */
-    private void loseItems() {
+    void loseItems() {
+        isVoid = true;
         partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
         partition.close();
         group.loseStore();
@@ -419,6 +362,7 @@ final class HostedReplica
     }
 
     void onCall(Address from, Message.PartitionCall call) {
+        shard.snapshots().pace().onTraffic(shard.nowNanos());
         boolean waits =
                 call.request() instanceof PartitionRequest.Range
                         && shard.port()
@@ -432,7 +376,7 @@ final class HostedReplica
 
     /** Whether it has a partition to ask: not after it has stopped, nor while it is refilled. */
     boolean isUsable() {
-        return !stopped && installation == null;
+        return !stopped && !isVoid;
     }
 
     private void handle(Address from, Message.PartitionCall call) {
@@ -455,7 +399,7 @@ final class HostedReplica
     }
 
     void onApplied(long lsn) {
-        if (installation == null) {
+        if (!isVoid) {
             partition.applied(lsn);
             freshness.applied(lsn);
             indexes.advance();
@@ -469,8 +413,7 @@ final class HostedReplica
         }
         boolean feeds = indexes.advance();
         long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
-        long expiryNanos =
-                installation == null ? partition.expireItems(shard.nowNanos()) : Long.MAX_VALUE;
+        long expiryNanos = !isVoid ? partition.expireItems(shard.nowNanos()) : Long.MAX_VALUE;
         return feeds ? 0 : Math.min(idleNanos, expiryNanos);
     }
 
@@ -518,7 +461,7 @@ final class HostedReplica
 
     @Override
     public void committed(LogEntry entry) {
-        if (stopped || doubt != null || installation != null) {
+        if (stopped || doubt != null || isVoid) {
             return; // What follows an entry that was not applied cannot be applied either.
         }
         try {
@@ -526,6 +469,7 @@ final class HostedReplica
             freshness.committed(entry.lsn(), entry.ballot());
             shard.port().applyToStore(batch);
             hasLogged |= batch.logged().isPresent();
+            shard.snapshots().pace().onTraffic(shard.nowNanos());
             Haste haste = partition.haste();
             if (haste != null) {
                 hastenStore(haste);
@@ -551,7 +495,7 @@ final class HostedReplica
 
     @Override
     public void snapshotNeeded(NodeId follower) {
-        shard.snapshots().offer(this, follower);
+        shard.snapshots().sender().offer(this, follower);
     }
 
     @Override
@@ -736,7 +680,7 @@ final class HostedReplica
      */
     @Override
     public void damaged(String detail) {
-        if (installation == null) {
+        if (!isVoid) {
             doubt(new Doubt("damaged content in the store: " + detail, true));
         }
     }

@@ -60,6 +60,16 @@ public interface ShardPort {
     StoreView viewStore();
 
     /**
+     * Begins a file for the store.
+     *
+     * @param failed called in the place of a completion where it cannot be written
+     */
+    IncomingFile newStoreFile(Runnable failed);
+
+    /** The feature level that is in force, as far as this node knows. */
+    int featureLevel();
+
+    /**
      * Has the node's change log keep an entry that the store has already, as it has those of {@link
      * StoreBatch#logged}: one that a crash took from it. To be called at the start, in the order of
      * the log; what the change log has is not kept again.

@@ -13,6 +13,7 @@ import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Leases;
@@ -205,9 +206,13 @@ public final class StorageShard {
         nowNanos = now;
         logged.checkIntroduced();
         dropped.putAll(logged.dropped());
+        snapshots.receiver().start(storeLostAtStart ? Map.of() : positions);
         for (ReplicaRecord.Dropped tombstone : dropped.values()) {
-            if (positions.containsKey(tombstone.descriptor().group().value())) {
-                port.applyToStore(AbsentReplicas.removal(tombstone.descriptor()));
+            GroupId group = tombstone.descriptor().group();
+            if (positions.containsKey(group.value())) {
+                snapshots
+                        .receiver()
+                        .removeUnlessWanted(group, AbsentReplicas.removal(tombstone.descriptor()));
             }
         }
         if (logged.completeChanges(positions)) {
@@ -237,14 +242,19 @@ public final class StorageShard {
             @Nullable RecoveredReplica durable,
             StorePosition position) {
         HostedReplica replica = new HostedReplica(this, leases, descriptor, durable, position);
-        replicas.put(descriptor.group(), replica);
-        routes.holds(descriptor.group());
+        add(replica);
         if (durable == null && descriptor.group().value() <= logsLostUpTo) {
             replica.startWithoutLog();
         } else {
             replica.start(position);
         }
         awake.add(replica);
+    }
+
+    private void add(HostedReplica replica) {
+        replicas.put(replica.id(), replica);
+        routes.holds(replica.id());
+        snapshots.receiver().hosts(replica.id());
     }
 
     /**
@@ -285,8 +295,7 @@ public final class StorageShard {
         }
         HostedReplica replica =
                 new HostedReplica(this, leases, descriptor, null, StorePosition.NONE);
-        replicas.put(group, replica);
-        routes.holds(group);
+        add(replica);
         ReplicaRecord.Left left = before.left().orElse(ReplicaRecord.Left.NOTHING);
         if (group.value() <= logsLostUpTo && left.equals(ReplicaRecord.Left.NOTHING)) {
             replica.startWithoutLog(); // Nobody knows what a replica before it has promised.
@@ -363,13 +372,8 @@ public final class StorageShard {
             case IndexMessage.ChangesTaken taken -> onIndexMessage(taken.source(), from, taken);
             case IndexMessage.ChangesNotTaken notTaken ->
                     onIndexMessage(notTaken.source(), from, notTaken);
-            case Message.SnapshotChunk chunk -> {
-                HostedReplica replica = replicas.get(chunk.group());
-                if (replica != null && !replica.stopped()) {
-                    snapshots.onChunk(replica, from, chunk);
-                }
-            }
-            case Message.SnapshotTaken taken -> snapshots.onTaken(from.node(), taken);
+            case SnapshotMessage snapshot ->
+                    snapshots.onMessage(replicas.get(snapshot.group()), from, snapshot);
             default ->
                     throw new IllegalArgumentException(
                             "not a message for a storage node: " + envelope);
@@ -493,7 +497,7 @@ public final class StorageShard {
     public void onStoreLost(long now) {
         nowNanos = now;
         storeLostAtStart = !started;
-        snapshots.endAll();
+        snapshots.onStoreLost();
         replicas.values().forEach(HostedReplica::storeLost);
     }
 
@@ -535,7 +539,7 @@ public final class StorageShard {
      * How often time passes while something is under way: often enough for what was lost to be sent
      * again soon, seldom enough to cost little.
      */
-    private static final long TICK_NANOS = 20_000_000L;
+    static final long TICK_NANOS = 20_000_000L;
 
     /**
      * After how long time should pass next: where nothing is under way, not before a heartbeat is
@@ -543,7 +547,7 @@ public final class StorageShard {
      */
     public long idleNanos(long now) {
         long idle = Math.min(awake.idleNanos(now), leases.idleNanos(now));
-        boolean busy = !checkpoints.isEmpty() || !snapshots.isEmpty() || routes.hasNews();
+        boolean busy = !checkpoints.isEmpty() || !snapshots.isIdle() || routes.hasNews();
         return busy ? TICK_NANOS : Math.max(idle, TICK_NANOS);
     }
 
@@ -726,6 +730,11 @@ public final class StorageShard {
     /** What the logs of all replicas held when that was last looked at. */
     public long logBytes() {
         return logs.bytes();
+    }
+
+    /** Of keys and values that snapshots have brought in this run. */
+    public long snapshotBytes() {
+        return snapshots.receiver().takenBytes();
     }
 
     LogBudget logs() {

@@ -2,10 +2,12 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.SnapshotCursor;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.RecoveredReplica;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -40,6 +42,26 @@ public record StorePosition(long appliedLsn, byte[] state, long loggedLsn) {
         }
     }
 
+    /**
+     * Void, with a part of a snapshot. Where the cursor's key is too long to be kept, a start finds
+     * nothing to go on from.
+     */
+    static StorePosition voidAt(SnapshotCursor cursor) {
+        BinaryWriter writer = new BinaryWriter();
+        writer.writeRaw(VOID.state);
+        cursor.write(writer);
+        return cursor.isStart() || writer.size() > StoreBatch.STATE_BYTES_MAX
+                ? VOID
+                : new StorePosition(0, writer.toByteArray());
+    }
+
+    /** How much of a snapshot the store has. */
+    SnapshotCursor cursor() {
+        return isVoid() && state.length > VOID.state.length
+                ? SnapshotCursor.read(new BinaryReader(state, VOID.state.length, state.length))
+                : SnapshotCursor.START;
+    }
+
     /** Says so in the store. */
     static StoreBatch voiding(GroupId group) {
         return new StoreBatch(group.value(), VOID.appliedLsn, VOID.state, List.of(), List.of());
@@ -47,6 +69,6 @@ public record StorePosition(long appliedLsn, byte[] state, long loggedLsn) {
 
     /** Whether the store lacks the replica's content, so that it needs a snapshot. */
     public boolean isVoid() {
-        return Arrays.equals(state, VOID.state);
+        return state.length > 0 && state[0] == VOID.state[0];
     }
 }

@@ -5,22 +5,26 @@ import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.EncodedCommand;
+import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.SealedRow;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableSettings;
+import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +68,33 @@ record EntryEffects(
         }
         EncodedCommand command = EncodedCommand.of(entry.payload());
         return of(new Entry(entry.lsn(), command), partition, local, before);
+    }
+
+    /** Most entries change nothing of it, and cost no new object. */
+    PartitionState stateAfter(PartitionState before, LogEntry entry) {
+        long maxDelete = Math.max(before.maxDeleteMicros(), maxDeleteMicros);
+        boolean changesMembers = entry.kind() == LogEntry.Kind.CONFIGURATION;
+        if (maxDelete == before.maxDeleteMicros()
+                && entry.ballot().equals(before.appliedBallot())
+                && records.equals(before.records())
+                && !changesMembers) {
+            return before;
+        }
+        return new PartitionState(
+                entry.ballot(),
+                maxDelete,
+                records,
+                changesMembers ? Optional.of(Configuration.of(entry)) : before.configuration());
+    }
+
+    /**
+     * @param state of the partition after the entry
+     */
+    StoreBatch toBatch(ReplicaDescriptor partition, LogEntry entry, byte[] state) {
+        StoreBatch batch =
+                new StoreBatch(
+                        partition.group().value(), entry.lsn(), state, writes(), rangeDeletes);
+        return isForStream() ? batch.logging(entry) : batch;
     }
 
     /** A command, and the entry that holds it. */

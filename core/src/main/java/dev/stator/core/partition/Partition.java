@@ -20,7 +20,6 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.replication.Ballot;
-import dev.stator.replication.Configuration;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
@@ -245,22 +244,11 @@ public final class Partition {
                 ballotBefore);
         EntryEffects effects = EntryEffects.of(entry, descriptor, local, state.records());
         takenLsn = entry.lsn();
-        long maxDelete = Math.max(state.maxDeleteMicros(), effects.maxDeleteMicros());
-        boolean changesMembers = entry.kind() == LogEntry.Kind.CONFIGURATION;
-        if (maxDelete != state.maxDeleteMicros()
-                || !entry.ballot().equals(ballotBefore)
-                || !effects.records().equals(state.records())
-                || changesMembers) {
-            state =
-                    new PartitionState(
-                            entry.ballot(),
-                            maxDelete,
-                            effects.records(),
-                            changesMembers
-                                    ? Optional.of(Configuration.of(entry))
-                                    : state.configuration());
+        PartitionState after = effects.stateAfter(state, entry);
+        if (!after.equals(state)) {
+            state = after;
             encodedState = state.encode();
-            writes.deleted(maxDelete);
+            writes.deleted(state.maxDeleteMicros());
         }
         items.committed(entry.lsn(), effects.items());
         haste = null;
@@ -275,14 +263,7 @@ public final class Partition {
                 haste = Haste.NOW; // Somebody may wait for this leader, or for a new index.
             }
         }
-        StoreBatch batch =
-                new StoreBatch(
-                        descriptor.group().value(),
-                        entry.lsn(),
-                        encodedState,
-                        effects.writes(),
-                        effects.rangeDeletes());
-        return effects.isForStream() ? batch.logging(entry) : batch;
+        return effects.toBatch(descriptor, entry, encodedState);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.stator.core.store;
 
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * The keys from {@code from} (included) to {@code to} (excluded), ordered as unsigned bytes with
@@ -27,5 +28,21 @@ public record StoreRange(byte[] from, byte[] to) {
 
     public boolean contains(byte[] key) {
         return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, to) < 0;
+    }
+
+    /** Its keys below that one, if it has any. */
+    public Optional<StoreRange> below(byte[] key) {
+        return Arrays.compareUnsigned(key, from) <= 0
+                ? Optional.empty()
+                : Optional.of(
+                        Arrays.compareUnsigned(key, to) < 0 ? new StoreRange(from, key) : this);
+    }
+
+    /** Its keys from that one on, if it has any. */
+    public Optional<StoreRange> notBelow(byte[] key) {
+        return Arrays.compareUnsigned(key, to) >= 0
+                ? Optional.empty()
+                : Optional.of(
+                        Arrays.compareUnsigned(key, from) > 0 ? new StoreRange(key, to) : this);
     }
 }

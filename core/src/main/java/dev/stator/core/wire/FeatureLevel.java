@@ -57,6 +57,15 @@ public final class FeatureLevel {
         if (message instanceof Message.Replication(var _, GroupMessage.HandedOver _)) {
             return SUCCESSORS;
         }
+        if (message instanceof SnapshotMessage snapshot) {
+            return switch (snapshot) {
+                case SnapshotMessage.SnapshotOffer _, SnapshotMessage.SnapshotWanted _ ->
+                        SNAPSHOT_FILES;
+                case SnapshotMessage.SnapshotChunk chunk ->
+                        chunk.span().isPresent() ? SNAPSHOT_FILES : FIRST;
+                case SnapshotMessage.SnapshotTaken _ -> FIRST;
+            };
+        }
         boolean endsShard =
                 message instanceof IndexMessage.EndShard
                         || (message instanceof Message.PartitionAnswer answer

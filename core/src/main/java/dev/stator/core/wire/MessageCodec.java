@@ -33,6 +33,7 @@ public final class MessageCodec {
     /** The newest version that is read, and the one that is written. */
     public static final int VERSION = 1;
 
+    // SnapshotCodec has 9, 10, and 20 to 22.
     private static final int REPLICATION = 1;
     private static final int BETWEEN_NODES = 2;
     private static final int PARTITION_CALL = 3;
@@ -41,8 +42,6 @@ public final class MessageCodec {
     private static final int REPLICA_HOSTED = 6;
     private static final int DROP_REPLICA = 7;
     private static final int REPLICA_DROPPED = 8;
-    private static final int SNAPSHOT_CHUNK = 9;
-    private static final int SNAPSHOT_TAKEN = 10;
     private static final int METADATA = 11;
     private static final int ADMIN = 12;
     private static final int INDEX = 13;
@@ -148,16 +147,7 @@ public final class MessageCodec {
                 start(writer, REPLICA_DROPPED, callId);
                 Fields.writeGroup(writer, group);
             }
-            case Message.SnapshotChunk chunk -> {
-                writer.writeByte(SNAPSHOT_CHUNK);
-                HostingCodec.write(writer, chunk);
-            }
-            case Message.SnapshotTaken(var group, long snapshotId, int index) -> {
-                writer.writeByte(SNAPSHOT_TAKEN);
-                Fields.writeGroup(writer, group);
-                writer.writeVarint(snapshotId);
-                writer.writeVarint(index);
-            }
+            case SnapshotMessage snapshot -> SnapshotCodec.write(writer, snapshot);
             case IndexMessage index -> {
                 writer.writeByte(INDEX);
                 IndexCodec.write(writer, index);
@@ -207,10 +197,12 @@ public final class MessageCodec {
                     new Message.DropReplica(reader.readVarint(), Fields.readGroup(reader));
             case REPLICA_DROPPED ->
                     new Message.ReplicaDropped(reader.readVarint(), Fields.readGroup(reader));
-            case SNAPSHOT_CHUNK -> HostingCodec.readChunk(reader);
-            case SNAPSHOT_TAKEN ->
-                    new Message.SnapshotTaken(
-                            Fields.readGroup(reader), reader.readVarint(), reader.readVarint32());
+            case SnapshotCodec.CHUNK,
+                    SnapshotCodec.TAKEN,
+                    SnapshotCodec.OFFER,
+                    SnapshotCodec.WANTED,
+                    SnapshotCodec.CHUNK_WITH_SPAN ->
+                    SnapshotCodec.read(reader, kind);
             case METADATA -> MetadataCodec.read(reader);
             case ADMIN -> AdminCodec.read(reader);
             case INDEX -> IndexCodec.read(reader);

@@ -16,6 +16,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
@@ -75,10 +76,10 @@ class ReplicaLossTest extends ShardFixture {
         deliver(B, new Message.BetweenNodes(new NodeMessage.Heartbeat(1, 1, 0, List.of())));
     }
 
-    private static Message.SnapshotChunk chunk(long id, long lsn, boolean last) {
+    private static SnapshotMessage.SnapshotChunk chunk(long id, long lsn, boolean last) {
         List<StoreWrite> writes =
                 List.of(new StoreWrite.Put(new byte[] {(byte) id}, new byte[] {(byte) lsn}));
-        return new Message.SnapshotChunk(GROUP, id, 0, lsn, STATE, writes, last);
+        return new SnapshotMessage.SnapshotChunk(GROUP, id, 0, lsn, STATE, writes, last);
     }
 
     private void takeSnapshot(long id, long lsn) {
@@ -293,12 +294,12 @@ class ReplicaLossTest extends ShardFixture {
 
     // ---- Snapshots that are sent
 
-    private Message.SnapshotChunk nextChunk(ShardEffects.ScriptedView view) {
+    private SnapshotMessage.SnapshotChunk nextChunk(ShardEffects.ScriptedView view) {
         effects.sent.clear();
         while (effects.sent.isEmpty()) {
             Objects.requireNonNull(view.then).run();
         }
-        return (Message.SnapshotChunk) effects.sent.getLast().message();
+        return (SnapshotMessage.SnapshotChunk) effects.sent.getLast().message();
     }
 
     /** Its receiver would take the rest of an empty store for the rest of the replica. */
@@ -313,9 +314,9 @@ class ReplicaLossTest extends ShardFixture {
     /** A receiver that has a piece of one would else go on with the other. */
     @Test
     void everySnapshotHasItsOwnNumber() {
-        Message.SnapshotChunk first = nextChunk(sendSnapshot());
+        SnapshotMessage.SnapshotChunk first = nextChunk(sendSnapshot());
         Ballot led = shard.status(0).getFirst().leaderBallot();
-        deliver(C, new Message.SnapshotTaken(GROUP, first.snapshotId(), first.index()));
+        deliver(C, new SnapshotMessage.SnapshotTaken(GROUP, first.snapshotId(), first.index()));
         deliver(C, said(new GroupMessage.Accepted(led, 1, 1, 1, 0)));
         deliver(C, said(new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
         assertThat(nextChunk(effects.views.getLast()).snapshotId())

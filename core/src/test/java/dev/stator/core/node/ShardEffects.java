@@ -4,7 +4,9 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Haste;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -58,6 +60,36 @@ final class ShardEffects implements ShardPort {
         }
     }
 
+    /** A file that is never written to its end. */
+    static final class ScriptedFile implements IncomingFile {
+        final Runnable failed;
+        Runnable appended = () -> {};
+        boolean discarded;
+
+        ScriptedFile(Runnable failed) {
+            this.failed = failed;
+        }
+
+        @Override
+        public void append(List<StoreWrite> rows, Runnable then) {
+            appended = then;
+        }
+
+        @Override
+        public void finish(Runnable then) {}
+
+        @Override
+        public void ingest() {
+            throw new AssertionError("it is not finished");
+        }
+
+        @Override
+        public void discard() {
+            discarded = true;
+        }
+    }
+
+    final List<ScriptedFile> files = new ArrayList<>();
     final List<Envelope> sent = new ArrayList<>();
     final List<StoreBatch> batches = new ArrayList<>();
     final List<Runnable> flushes = new ArrayList<>();
@@ -71,6 +103,7 @@ final class ShardEffects implements ShardPort {
     final List<Long> logBegins = new ArrayList<>();
     final List<LongConsumer> logReads = new ArrayList<>();
     final List<ReplicaRecord> logged = new ArrayList<>();
+    int featureLevel = FeatureLevel.NODES_JOIN;
     long records;
     boolean storeKeepsUp = true;
     boolean diskIsFull;
@@ -133,6 +166,17 @@ final class ShardEffects implements ShardPort {
         ScriptedView view = new ScriptedView(rows);
         views.add(view);
         return view;
+    }
+
+    @Override
+    public IncomingFile newStoreFile(Runnable failed) {
+        files.add(new ScriptedFile(failed));
+        return files.getLast();
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel;
     }
 
     @Override

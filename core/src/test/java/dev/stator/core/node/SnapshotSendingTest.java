@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
@@ -44,7 +45,7 @@ class SnapshotSendingTest extends ShardFixture {
     void aSnapshotThatIsWantedNoMoreMakesRoomForOthers() {
         ShardEffects.ScriptedView view = sendSnapshot();
         while (effects.sent.stream()
-                .noneMatch(each -> each.message() instanceof Message.SnapshotChunk)) {
+                .noneMatch(each -> each.message() instanceof SnapshotMessage.SnapshotChunk)) {
             Objects.requireNonNull(view.then).run();
         }
         shard.onTick(0);
@@ -56,11 +57,11 @@ class SnapshotSendingTest extends ShardFixture {
         assertThat(view.open).isFalse();
     }
 
-    private Message.SnapshotChunk lastChunk() {
+    private SnapshotMessage.SnapshotChunk lastChunk() {
         return effects.sent.stream()
                 .map(Envelope::message)
-                .filter(Message.SnapshotChunk.class::isInstance)
-                .map(Message.SnapshotChunk.class::cast)
+                .filter(SnapshotMessage.SnapshotChunk.class::isInstance)
+                .map(SnapshotMessage.SnapshotChunk.class::cast)
                 .toList()
                 .getLast();
     }
@@ -73,9 +74,9 @@ class SnapshotSendingTest extends ShardFixture {
             view.reads--;
             Objects.requireNonNull(view.then).run();
         }
-        Message.SnapshotChunk last = lastChunk();
+        SnapshotMessage.SnapshotChunk last = lastChunk();
         assertThat(last.last()).isTrue();
-        deliver(C, new Message.SnapshotTaken(GROUP, last.snapshotId(), last.index()));
+        deliver(C, new SnapshotMessage.SnapshotTaken(GROUP, last.snapshotId(), last.index()));
         assertThat(view.open).isFalse();
 
         deliver(C, new Message.Replication(GROUP, new GroupMessage.Accepted(led, 1, 1, 1, 0)));
@@ -87,7 +88,7 @@ class SnapshotSendingTest extends ShardFixture {
     }
 
     /** Reads on until a piece leaves. */
-    private Message.SnapshotChunk nextChunk(ShardEffects.ScriptedView view) {
+    private SnapshotMessage.SnapshotChunk nextChunk(ShardEffects.ScriptedView view) {
         effects.sent.clear();
         while (effects.sent.isEmpty()) {
             Objects.requireNonNull(view.then).run();
@@ -103,13 +104,16 @@ class SnapshotSendingTest extends ShardFixture {
         }
         ShardEffects.ScriptedView view = sendSnapshot();
         List<byte[]> keys = new ArrayList<>();
-        Message.SnapshotChunk chunk = nextChunk(view);
+        SnapshotMessage.SnapshotChunk chunk = nextChunk(view);
         while (!chunk.last()) {
             chunk.writes().forEach(write -> keys.add(write.key()));
-            deliver(C, new Message.SnapshotTaken(GROUP, chunk.snapshotId(), chunk.index()));
+            deliver(C, new SnapshotMessage.SnapshotTaken(GROUP, chunk.snapshotId(), chunk.index()));
             chunk = nextChunk(view);
             int reads = view.reads;
-            deliver(C, new Message.SnapshotTaken(GROUP, chunk.snapshotId(), chunk.index() - 1));
+            deliver(
+                    C,
+                    new SnapshotMessage.SnapshotTaken(
+                            GROUP, chunk.snapshotId(), chunk.index() - 1));
             assertThat(view.reads).as("read for a piece that was taken before").isEqualTo(reads);
         }
         chunk.writes().forEach(write -> keys.add(write.key()));
@@ -122,7 +126,7 @@ class SnapshotSendingTest extends ShardFixture {
         Ballot led = shard.status(0).getFirst().leaderBallot();
         deliver(B, new Message.Replication(GROUP, new GroupMessage.Accepted(led, 1, 1, 1, 0)));
         shard.onStoreApplied(GROUP, 1, 0);
-        Message.SnapshotChunk chunk = nextChunk(view);
+        SnapshotMessage.SnapshotChunk chunk = nextChunk(view);
         effects.sent.clear();
         shard.onTick(2 * Timing.DEFAULT.retransmitNanos());
         assertThat(lastChunk()).isEqualTo(chunk);

@@ -17,6 +17,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
@@ -248,8 +249,8 @@ class StorageShardTest extends ShardFixture {
 
     // ---- Snapshots
 
-    private Message.SnapshotChunk chunk(int index, long lsn, boolean last) {
-        return new Message.SnapshotChunk(
+    private SnapshotMessage.SnapshotChunk chunk(int index, long lsn, boolean last) {
+        return new SnapshotMessage.SnapshotChunk(
                 GROUP,
                 1L << 32,
                 index,
@@ -274,11 +275,12 @@ class StorageShardTest extends ShardFixture {
         deliver(C, chunk(0, 20, false));
         assertThat(effects.batches)
                 .as("what came from the first sender is cleared")
-                .singleElement()
+                .hasSize(2)
+                .first()
                 .matches(batch -> !batch.rangeDeletes().isEmpty());
 
         deliver(B, chunk(2, 10, true));
-        assertThat(effects.batches).as("the old one goes on no more").hasSize(1);
+        assertThat(effects.batches).as("the old one goes on no more").hasSize(2);
         assertThat(isVoid()).isTrue();
     }
 
@@ -295,7 +297,7 @@ class StorageShardTest extends ShardFixture {
         assertThat(effects.batches).isEmpty();
         assertThat(effects.sent)
                 .extracting(Envelope::message)
-                .containsExactly(new Message.SnapshotTaken(GROUP, 1L << 32, 0));
+                .containsExactly(new SnapshotMessage.SnapshotTaken(GROUP, 1L << 32, 0));
     }
 
     /** What the one before it holds would be missing. */
@@ -331,7 +333,7 @@ class StorageShardTest extends ShardFixture {
         effects.flushes.getFirst().run();
         assertThat(effects.sent)
                 .extracting(Envelope::message)
-                .contains(new Message.SnapshotTaken(GROUP, 1L << 32, 1));
+                .contains(new SnapshotMessage.SnapshotTaken(GROUP, 1L << 32, 1));
     }
 
     @Test
@@ -345,7 +347,7 @@ class StorageShardTest extends ShardFixture {
         effects.flushes.getFirst().run();
         assertThat(effects.sent)
                 .extracting(Envelope::message)
-                .contains(new Message.SnapshotTaken(GROUP, 1L << 32, 0));
+                .contains(new SnapshotMessage.SnapshotTaken(GROUP, 1L << 32, 0));
         assertThat(shard.status(0)).singleElement().matches(status -> status.committedLsn() == 10);
     }
 

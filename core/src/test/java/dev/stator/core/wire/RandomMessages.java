@@ -1,6 +1,7 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreValue;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
@@ -28,6 +29,7 @@ import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -134,6 +136,7 @@ final class RandomMessages {
                             (NodeRole) value(NodeRole.class), (NodeRole) value(NodeRole.class));
             case "PlacementKey" -> new PlacementKey(Bytes.wrap(bytes()));
             case "KeyRange" -> range();
+            case "StoreRange" -> storeRange();
             case "TableDescriptor" -> table();
             case "TableSchema" -> table().schema();
             case "StreamDescriptor" -> stream();
@@ -182,6 +185,11 @@ final class RandomMessages {
                         ? Optional.of((ShardName) value(ShardName.class))
                         : Optional.empty();
         return new ShardLine(origin, openings, first.untilLsn());
+    }
+
+    private StoreRange storeRange() {
+        byte[] from = bytes();
+        return new StoreRange(from, Arrays.copyOf(from, from.length + random.nextInt(3)));
     }
 
     /** Mostly amid an array that holds more. */

@@ -14,6 +14,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
@@ -60,14 +61,17 @@ import org.slf4j.LoggerFactory;
  * by a transport.
  *
  * <p>Threads: one for each shard, one for the WAL, one that writes to the store, one that flushes
- * it, {@link #READERS} that read from it, and one for MemDS and auto-admin, whatever the number of
- * groups; those of shards and of MemDS may be shared with other nodes of the process. A failed
- * fsync, a failed write, or a violated invariant stops this node and no other: it falls silent, and
- * the others carry on.
+ * it, {@link #READERS} that read from it, {@link #COPIERS} for snapshots, and one for MemDS and
+ * auto-admin, whatever the number of groups; those of shards and of MemDS may be shared with other
+ * nodes of the process. A failed fsync, a failed write, or a violated invariant stops this node and
+ * no other: it falls silent, and the others carry on.
  */
 public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     /** Threads that read from the store. */
     private static final int READERS = 2;
+
+    /** Threads that read and write snapshots. */
+    private static final int COPIERS = 2;
 
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
@@ -156,6 +160,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final RecordLog log;
     private final StoreLoop storeLoop;
     private final ExecutorService readers;
+    private final ExecutorService copiers;
 
     /** The last one that the node had a replica of when it was opened. */
     private long lastGroup = GroupId.SYSTEM.value();
@@ -219,13 +224,16 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                         new StoreLoop.Stores(store, changes),
                         new StoreEvents(),
                         this::fail);
-        this.readers =
-                Executors.newFixedThreadPool(
-                        READERS,
-                        Thread.ofPlatform().daemon().name(plan.name() + "-read-", 0).factory());
+        this.readers = threads(READERS, "-read-");
+        this.copiers = threads(COPIERS, "-copy-");
         this.control =
                 new ControlRunner(
                         plan, transport, new EventLoop(threads.apply("control"), this::fail));
+    }
+
+    private ExecutorService threads(int count, String kind) {
+        return Executors.newFixedThreadPool(
+                count, Thread.ofPlatform().daemon().name(plan.name() + kind, 0).factory());
     }
 
     private RecordLog openLog() throws IOException {
@@ -408,7 +416,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                             plan.name(),
                             replicas,
                             tables.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
-                            changes.status()));
+                            changes.status(),
+                            shards.stream().mapToLong(ShardRunner::snapshotBytes).sum()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
@@ -474,8 +483,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
             case Message.HostReplica host -> shardOf(host.descriptor().group());
             case Message.DropReplica drop -> shardOf(drop.group());
             case MembershipMessage membership -> shardOf(membership.group());
-            case Message.SnapshotChunk chunk -> shardOf(chunk.group());
-            case Message.SnapshotTaken taken -> shardOf(taken.group());
+            case SnapshotMessage snapshot -> shardOf(snapshot.group());
             case IndexMessage.DefineTable define -> shardOf(define.group());
             case IndexMessage.EndShard end -> shardOf(end.group());
             case IndexMessage.TakeChanges take -> shardOf(take.group());
@@ -560,7 +568,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                 () -> LOG.error("node {} stops: {}", plan.name(), reason));
     }
 
-    int featureLevel() {
+    @Override
+    public int featureLevel() {
         return files.featureLevel();
     }
 
@@ -637,6 +646,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public ExecutorService readers() {
         return readers;
+    }
+
+    @Override
+    public ExecutorService copiers() {
+        return copiers;
     }
 
     @Override
@@ -731,7 +745,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         shards.forEach(ShardRunner::close);
         control.close();
         readers.shutdown();
-        if (isTerminated(readers)) {
+        copiers.shutdownNow();
+        if (isTerminated(readers) && isTerminated(copiers)) {
             shards.forEach(ShardRunner::closeViews);
         } else {
             LOG.warn("node {} still reads its store", plan.name());

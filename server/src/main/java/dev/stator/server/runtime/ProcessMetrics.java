@@ -13,6 +13,8 @@ import dev.stator.server.metrics.JvmMetrics;
 import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.metrics.RequestMeter;
 import dev.stator.storage.changelog.ChangeLogStatus;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -75,7 +77,8 @@ final class ProcessMetrics {
             String name,
             List<ReplicaStatus> replicas,
             List<TableDescriptor> tables,
-            ChangeLogStatus changes) {}
+            ChangeLogStatus changes,
+            long snapshotBytes) {}
 
     private MetricSnapshots gather() {
         List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
@@ -162,6 +165,22 @@ final class ProcessMetrics {
                         "Entries of the groups' logs that a node does not know to be committed.",
                         nodes,
                         replica -> replica.lastLsn() - replica.committedLsn()));
+        all.metricSnapshot(snapshots(nodes));
+    }
+
+    private static CounterSnapshot snapshots(List<NodeStatus> nodes) {
+        CounterSnapshot.Builder counter =
+                CounterSnapshot.builder()
+                        .name("stator_snapshot_received_bytes")
+                        .help("Keys and values that snapshots have brought to a node.");
+        for (NodeStatus node : nodes) {
+            counter.dataPoint(
+                    CounterDataPointSnapshot.builder()
+                            .value((double) node.snapshotBytes())
+                            .labels(Labels.of("node", node.name()))
+                            .build());
+        }
+        return counter.build();
     }
 
     private static GaugeSnapshot perNode(

@@ -1,7 +1,7 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.StorageShard;
@@ -12,6 +12,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -59,6 +60,11 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
         /** Where reads of the store are made. */
         Executor readers();
 
+        /** Where snapshots are read and written, so that no read of a client waits for them. */
+        Executor copiers();
+
+        int featureLevel();
+
         void systemLeadership(boolean leads, long ballotRound);
 
         /** Of all indexes, where all nodes are in this process. */
@@ -81,6 +87,7 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     private final StorageShard.Setup setup;
     private final EventLoop loop;
     private volatile long logBytes;
+    private volatile long snapshotBytes;
     private final StorageShard shard;
 
     /** Waits for others to lead; null where this shard is to stay. Owned by the loop. */
@@ -98,6 +105,11 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     /** What the logs of its replicas hold, as it was not long ago. By any thread. */
     long logBytes() {
         return logBytes;
+    }
+
+    /** See {@link StorageShard#snapshotBytes}; by any thread. */
+    long snapshotBytes() {
+        return snapshotBytes;
     }
 
     /** See {@link StorageShard#logsLostUpTo}. */
@@ -222,6 +234,7 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     public void onTick(long nowNanos) {
         shard.onTick(nowNanos);
         logBytes = shard.logBytes();
+        snapshotBytes = shard.snapshotBytes();
     }
 
     @Override
@@ -282,18 +295,16 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
 
     @Override
     public void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged) {
-        scan(node.store(), scan, then, damaged);
+        node.readers().execute(() -> scan(node.store(), scan, then, damaged));
     }
 
     private void scan(StoreReader reader, StoreScan scan, Runnable then, Consumer<String> damaged) {
-        node.readers()
-                .execute(() ->
-                        read(
-                                () -> {
-                                    scanNow(reader, scan);
-                                    loop.execute(then);
-                                },
-                                damaged));
+        read(
+                () -> {
+                    scanNow(reader, scan);
+                    loop.execute(then);
+                },
+                damaged);
     }
 
     private static void scanNow(StoreReader reader, StoreScan scan) throws IOException {
@@ -367,7 +378,13 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
 
             @Override
             public void scan(StoreScan scan, Runnable then, Consumer<String> damaged) {
-                ShardRunner.this.scan(view, scan, then, damaged);
+                node.copiers()
+                        .execute(() ->
+                                ShardRunner.this.scan(
+                                        view,
+                                        scan,
+                                        () -> shard.resume(then, loop.nowNanos()),
+                                        damaged));
             }
 
             @Override
@@ -375,6 +392,16 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
                 view.close();
             }
         };
+    }
+
+    @Override
+    public IncomingFile newStoreFile(Runnable failed) {
+        return new CopiedFile(node, this::resume, node.storeLoop()::ingest, failed);
+    }
+
+    @Override
+    public int featureLevel() {
+        return node.featureLevel();
     }
 
     @Override
@@ -414,7 +441,7 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
 
     @Override
     public void flushStore(Runnable then) {
-        node.storeLoop().flush(() -> loop.execute(then));
+        node.storeLoop().flush(() -> resume(then));
     }
 
     @Override

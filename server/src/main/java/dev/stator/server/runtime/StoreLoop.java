@@ -11,6 +11,7 @@ import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.PendingBatches;
 import dev.stator.storage.store.StoreException;
+import dev.stator.storage.store.StoreFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -128,6 +129,8 @@ final class StoreLoop implements AutoCloseable {
 
     private record Apply(int shard, StoreBatch batch, long bytes) implements Task {}
 
+    private record Ingest(StoreFile file) implements Task {}
+
     private record Flush(Runnable then) implements Task {}
 
     /** A flush has ended; with the damage that it met, if any. */
@@ -228,6 +231,11 @@ final class StoreLoop implements AutoCloseable {
         }
         unwrittenBytes.addAndGet(bytes);
         submit(new Apply(shard, batch, bytes));
+    }
+
+    /** Has the store ingest a finished file, in its place among the shard's batches. */
+    void ingest(StoreFile file) {
+        submit(new Ingest(file));
     }
 
     /** Gives the change log an entry at once, so that it can be read. By the group's thread. */
@@ -401,6 +409,7 @@ final class StoreLoop implements AutoCloseable {
                         return true;
                     }
                 }
+                case Ingest(StoreFile file) -> ingestNow(file);
                 case Flush(Runnable then) -> flushesAskedFor.add(then);
                 case Flushed flushed -> take(flushed);
                 case GivingUp(int shard) -> givingUp.add(shard);
@@ -411,6 +420,19 @@ final class StoreLoop implements AutoCloseable {
             }
         }
         return false;
+    }
+
+    private void ingestNow(StoreFile file) throws IOException {
+        write();
+        if (damage != null) {
+            file.discard(); // Of the old store: a shard flushes the new one before its first file.
+            return;
+        }
+        try {
+            store.ingest(file);
+        } catch (CorruptStoreException e) {
+            lose(e);
+        }
     }
 
     private void take(Flushed flushed) throws IOException {

@@ -12,10 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.node.StoreView;
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Limits;
@@ -107,6 +108,16 @@ class ShardRunnerTest {
         @Override
         public Executor readers() {
             return Runnable::run;
+        }
+
+        @Override
+        public Executor copiers() {
+            return Runnable::run;
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.HIGHEST;
         }
 
         @Override

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.partition.PartitionHost.Haste;
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
@@ -20,10 +20,10 @@ import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.ItemVisitor;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.store.StoreFile;
 import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -443,8 +443,13 @@ class StoreLoopTest {
         }
 
         @Override
-        public void checkpoint(Path directory) throws IOException {
-            memory.checkpoint(directory);
+        public StoreFile newFile() {
+            return memory.newFile();
+        }
+
+        @Override
+        public void ingest(StoreFile file) throws IOException {
+            memory.ingest(file);
         }
 
         @Override

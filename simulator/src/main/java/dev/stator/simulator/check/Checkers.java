@@ -174,6 +174,11 @@ public final class Checkers implements ClusterObserver {
     }
 
     @Override
+    public void filled(SimulatedNode node, GroupId group) {
+        log.snapshots().filled(node, group);
+    }
+
+    @Override
     public void crashed(SimulatedNode node) {
         log.crashed(node.id());
     }

@@ -28,6 +28,7 @@ public final class LogAgreementChecker {
     private record Replica(NodeId node, long group) {}
 
     private final Violations violations;
+    private final SnapshotChecker snapshots;
     private final List<CommittedWrites> listeners;
     private final Map<Long, TreeMap<Long, Long>> digests = new TreeMap<>();
     private final Map<Replica, Long> lastLsn = new HashMap<>();
@@ -41,6 +42,11 @@ public final class LogAgreementChecker {
     LogAgreementChecker(Violations violations, List<CommittedWrites> listeners) {
         this.violations = violations;
         this.listeners = listeners;
+        this.snapshots = new SnapshotChecker(violations);
+    }
+
+    SnapshotChecker snapshots() {
+        return snapshots;
     }
 
     public void applied(NodeId node, StoreBatch batch) {
@@ -54,6 +60,7 @@ public final class LogAgreementChecker {
                         || removesItems(batch)
                         || refilling.getOrDefault(replica, false);
         if (ofSnapshot) {
+            snapshots.copied(batch);
             refilling.put(replica, batch.appliedLsn() == 0);
             lastLsn.put(replica, batch.appliedLsn());
             return;
@@ -72,6 +79,7 @@ public final class LogAgreementChecker {
                 digests.computeIfAbsent(batch.groupId(), _ -> new TreeMap<>())
                         .putIfAbsent(batch.appliedLsn(), digest);
         if (known == null) {
+            snapshots.committed(batch);
             if (batch.groupId() != GroupId.SYSTEM.value()) {
                 List<StoreWrite> items = itemsOfTables(batch);
                 for (CommittedWrites listener : listeners) {

@@ -19,6 +19,9 @@ public interface ClusterObserver {
     /** A replica has handed a batch of changes to the node's store. */
     void applied(SimulatedNode node, StoreBatch batch);
 
+    /** The node's store has all of a snapshot, and nothing that follows it. */
+    default void filled(SimulatedNode node, GroupId group) {}
+
     /** The node's process has ended, however it came to. */
     void crashed(SimulatedNode node);
 

@@ -3,6 +3,7 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
@@ -36,9 +37,16 @@ final class MessageWatch {
         switch (message) {
             case Message.Replication(var _, GroupMessage inner) -> replication(sender, inner);
             case Message.BetweenNodes(NodeMessage inner) -> betweenNodes(inner);
-            case Message.SnapshotChunk chunk -> {
+            case SnapshotMessage.SnapshotChunk chunk -> {
                 if (chunk.index() == 0) {
                     happened(RareEvent.SNAPSHOT_SENT);
+                }
+                if (chunk.index() == 0
+                        && chunk.span().filter(span -> !span.from().isStart()).isPresent()) {
+                    happened(RareEvent.SNAPSHOT_RESUMED);
+                }
+                if (!chunk.hasRows() && !chunk.writes().isEmpty()) {
+                    happened(RareEvent.SNAPSHOT_FOLLOWS_LOG);
                 }
                 if (chunk.last()) {
                     happened(RareEvent.SNAPSHOT_COMPLETE);

@@ -11,6 +11,7 @@ import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
@@ -305,8 +306,7 @@ final class NodeProcess {
             case Message.HostReplica host -> shardOf(host.descriptor().group());
             case Message.DropReplica drop -> shardOf(drop.group());
             case MembershipMessage membership -> shardOf(membership.group());
-            case Message.SnapshotChunk chunk -> shardOf(chunk.group());
-            case Message.SnapshotTaken taken -> shardOf(taken.group());
+            case SnapshotMessage snapshot -> shardOf(snapshot.group());
             case IndexMessage.DefineTable define -> shardOf(define.group());
             case IndexMessage.EndShard end -> shardOf(end.group());
             case IndexMessage.TakeChanges take -> shardOf(take.group());

@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.StorageShard;
@@ -26,8 +27,11 @@ import dev.stator.storage.store.CorruptItemException;
 import dev.stator.storage.store.StoreReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -61,6 +65,11 @@ final class ShardProcess implements ShardPort {
     private long readsBegun;
     private long lastReadEnded;
     private int openViews;
+
+    /** Groups whose content is void; and the one whose snapshot has just ended, for its flush. */
+    private final Set<Long> voided = new HashSet<>();
+
+    private @Nullable GroupId filled;
 
     ShardProcess(NodeProcess process, StorageShard.Setup setup) {
         this.process = process;
@@ -265,6 +274,11 @@ final class ShardProcess implements ShardPort {
         process.node().cluster().observer().applied(process.node(), batch);
         batch.logged().ifPresent(entry -> keep(new GroupId(batch.groupId()), entry));
         process.storeProcess().apply(index, batch);
+        if (batch.appliedLsn() == 0) {
+            voided.add(batch.groupId());
+        } else if (voided.remove(batch.groupId()) && !batch.removesPosition()) {
+            filled = new GroupId(batch.groupId());
+        }
     }
 
     @Override
@@ -395,7 +409,9 @@ final class ShardProcess implements ShardPort {
 
             @Override
             public void scan(StoreScan scan, Runnable then, Consumer<String> damaged) {
-                ShardProcess.this.scan(view, scan, then, damaged);
+                boolean readsPresent =
+                        process.node().bug() == PlantedBug.SNAPSHOT_AHEAD_OF_POSITION;
+                ShardProcess.this.scan(readsPresent ? process.store() : view, scan, then, damaged);
             }
 
             @Override
@@ -407,8 +423,25 @@ final class ShardProcess implements ShardPort {
     }
 
     @Override
+    public IncomingFile newStoreFile(Runnable failed) {
+        return new SimulatedFile(process, random, then -> event(_ -> then.run()), failed);
+    }
+
+    @Override
+    public int featureLevel() {
+        return process.node().cluster().setup().usual().snapshotLevel();
+    }
+
+    @Override
     public void flushStore(Runnable then) {
-        process.storeProcess().flush(() -> event(_ -> then.run()));
+        Optional<GroupId> whole = Optional.ofNullable(filled);
+        filled = null;
+        ClusterObserver observer = process.node().cluster().observer();
+        process.storeProcess()
+                .flush(() -> {
+                    whole.ifPresent(group -> observer.filled(process.node(), group));
+                    event(_ -> then.run());
+                });
     }
 
     @Override

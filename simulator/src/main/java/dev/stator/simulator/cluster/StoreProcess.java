@@ -3,10 +3,13 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.partition.PartitionHost.Haste;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.replication.GroupId;
+import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PendingBatches;
+import dev.stator.storage.store.StoreFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,8 @@ final class StoreProcess {
 
     private record Apply(int shard, StoreBatch batch) implements Task {}
 
+    private record Ingest(StoreFile file) implements Task {}
+
     private record Flush(Runnable then) implements Task {}
 
     private final NodeProcess process;
@@ -70,6 +75,10 @@ final class StoreProcess {
 
     void apply(int shard, StoreBatch batch) {
         submit(new Apply(shard, batch));
+    }
+
+    void ingest(StoreFile file) {
+        submit(new Ingest(file));
     }
 
     void flush(Runnable then) {
@@ -150,6 +159,14 @@ final class StoreProcess {
         }
         if (!applies.isEmpty()) {
             write(applies);
+        }
+        if (task instanceof Ingest(StoreFile file)) {
+            try {
+                store.ingest(file);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            process.node().simulation().happened(RareEvent.FILE_INGESTED);
         }
         if (task instanceof Flush(Runnable then)) {
             flushesAskedFor.add(then);

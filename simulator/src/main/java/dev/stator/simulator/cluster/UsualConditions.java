@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
 
 /**
@@ -11,6 +12,7 @@ import dev.stator.replication.Limits;
  * @param sharesNews whether all routers see when any MemDS node learns of a change of a table, as
  *     those of the embedded cluster do
  * @param shardMillis how old the shards of streams become
+ * @param snapshotLevel the feature level by which snapshots are sent
  */
 public record UsualConditions(
         NodeConditions machines,
@@ -18,8 +20,26 @@ public record UsualConditions(
         Limits limits,
         boolean encoded,
         boolean sharesNews,
-        long shardMillis) {
+        long shardMillis,
+        int snapshotLevel) {
     public UsualConditions withShardMillis(long millis) {
-        return new UsualConditions(machines, network, limits, encoded, sharesNews, millis);
+        return new UsualConditions(
+                machines, network, limits, encoded, sharesNews, millis, snapshotLevel);
+    }
+
+    /** Members that lag are left behind at once, and each row of a snapshot goes by itself. */
+    public UsualConditions withManySnapshots() {
+        Limits few =
+                new Limits(
+                        limits.messagesInFlight(),
+                        limits.messageBytes(),
+                        limits.uncommittedEntries(),
+                        limits.uncommittedBytes(),
+                        0,
+                        limits.catchUpBytes(),
+                        limits.allLogsBytes(),
+                        1);
+        return new UsualConditions(
+                machines, network, few, encoded, sharesNews, shardMillis, FeatureLevel.HIGHEST);
     }
 }

@@ -91,6 +91,9 @@ public enum RareEvent {
     RESIGNED("a leader gives up its leadership"),
     SNAPSHOT_SENT("a member is sent a snapshot"),
     SNAPSHOT_COMPLETE("a snapshot arrives whole"),
+    SNAPSHOT_RESUMED("a snapshot goes on from what an earlier transfer has brought"),
+    SNAPSHOT_FOLLOWS_LOG("a snapshot brings changes of rows that it has brought before"),
+    FILE_INGESTED("a store ingests a file of a snapshot"),
     SNAPSHOT_INTERRUPTED("a node starts with a store that a snapshot has voided"),
     LOG_CUT("a leader has the log cut"),
 

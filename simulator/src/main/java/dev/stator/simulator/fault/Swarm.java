@@ -1,6 +1,7 @@
 package dev.stator.simulator.fault;
 
 import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
@@ -58,6 +59,8 @@ public record Swarm(
     private static final int MOVING_ONE_IN = 3;
     private static final int ROLLING_ONE_IN = 2;
     private static final int SPECIALIZED_ONE_IN = 4;
+    private static final int EARLIER_LEVEL_ONE_IN = 8;
+    private static final int MANY_SNAPSHOTS_ONE_IN = 6;
     private static final int SMALL_LIMITS_ONE_IN = 3;
     private static final int WIDE_MORE_MAX = 40;
     private static final int SHARD_MILLIS_MIN = 3_000;
@@ -145,8 +148,14 @@ public record Swarm(
                 rolling
                         ? SHARD_MILLIS_MIN + random.nextInt(SHARD_MILLIS_MORE)
                         : AutoAdmin.StreamPeriods.DEFAULT.shardMillis();
+        boolean specialized = random.nextInt(SPECIALIZED_ONE_IN) == 0;
+        int level =
+                random.nextInt(EARLIER_LEVEL_ONE_IN) == 0
+                        ? FeatureLevel.NODES_JOIN
+                        : FeatureLevel.HIGHEST;
         UsualConditions usual =
-                new UsualConditions(machines, network, limits, encoded, sharesNews, shardMillis);
+                new UsualConditions(
+                        machines, network, limits, encoded, sharesNews, shardMillis, level);
         return new Swarm(
                 lots,
                 everyNanosMax,
@@ -158,8 +167,8 @@ public record Swarm(
                 streamed,
                 moving,
                 rolling,
-                random.nextInt(SPECIALIZED_ONE_IN) == 0,
-                usual);
+                specialized,
+                random.nextInt(MANY_SNAPSHOTS_ONE_IN) == 0 ? usual.withManySnapshots() : usual);
     }
 
     /** Mostly those of the server; else small ones, so that everything takes many messages. */

@@ -40,6 +40,8 @@ public enum PlantedBug {
     SWAP_IN_ONE_STEP("members are exchanged by a majority of the new ones alone"),
     VOTE_THOUGH_REMOVED("a node that was removed from a group, and has forgotten its log, votes"),
     COUNT_FORMER_MEMBERS("a leader goes on counting the leases that former members grant"),
+    SNAPSHOT_AHEAD_OF_POSITION("a snapshot has rows that are newer than the position it claims"),
+    RESUME_ANOTHER_SNAPSHOT("a copy goes on from another snapshot as if that were its own"),
     END_SHARDS_EARLY(
             "a shard of a stream is said to have ended before entries that its readers have seen");
 
@@ -71,6 +73,11 @@ public enum PlantedBug {
         return this == END_SHARDS_EARLY;
     }
 
+    /** Whether the mistake shows only where snapshots are sent while clients write. */
+    public boolean needsSnapshots() {
+        return this == SNAPSHOT_AHEAD_OF_POSITION || this == RESUME_ANOTHER_SNAPSHOT;
+    }
+
     /** Whether the mistake shows only where replicas move between nodes. */
     public boolean needsMoves() {
         return switch (this) {
@@ -99,6 +106,7 @@ public enum PlantedBug {
             case SWAP_IN_ONE_STEP -> new SwapsInOneStep(gate);
             case VOTE_THOUGH_REMOVED -> new VotesThoughRemoved(gate);
             case COUNT_FORMER_MEMBERS -> new CountsFormerMembers(gate);
+            case RESUME_ANOTHER_SNAPSHOT -> new ResumesAnotherSnapshot();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
             default -> ShardPlant.NOTHING;
         };

@@ -6,6 +6,7 @@ import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -218,7 +219,7 @@ public final class ProtocolRecorder implements ClusterObserver {
                                         replica, said(accept), accept.entries().size()));
                     }
                 }
-                case Message.SnapshotChunk chunk -> {
+                case SnapshotMessage.SnapshotChunk chunk -> {
                     if (chunk.group().equals(group)) {
                         end();
                     }

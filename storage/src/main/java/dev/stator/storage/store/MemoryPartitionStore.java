@@ -5,7 +5,6 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.SortedMap;
@@ -32,7 +31,22 @@ public final class MemoryPartitionStore implements PartitionStore {
             for (RangeDelete delete : batch.rangeDeletes()) {
                 changed = changed.without(delete.range());
             }
-            for (StoreWrite write : batch.writes()) {
+            byte[] group = StoredPosition.key(batch.groupId());
+            return new State(
+                    with(changed, batch.writes()),
+                    batch.removesPosition()
+                            ? positions.without(group)
+                            : positions.with(group, StoredPosition.value(group, batch)));
+        }
+
+        State with(List<StoreWrite> rows) {
+            return new State(with(items, rows), positions);
+        }
+
+        private static PersistentMap<KeptValue> with(
+                PersistentMap<KeptValue> items, List<StoreWrite> writes) {
+            PersistentMap<KeptValue> changed = items;
+            for (StoreWrite write : writes) {
                 changed =
                         switch (write) {
                             case StoreWrite.Put(var key, var value) ->
@@ -40,12 +54,7 @@ public final class MemoryPartitionStore implements PartitionStore {
                             case StoreWrite.Delete(var key) -> changed.without(key);
                         };
             }
-            byte[] group = StoredPosition.key(batch.groupId());
-            return new State(
-                    changed,
-                    batch.removesPosition()
-                            ? positions.without(group)
-                            : positions.with(group, StoredPosition.value(group, batch)));
+            return changed;
         }
 
         SortedMap<Long, AppliedPosition> appliedPositions() throws CorruptItemException {
@@ -62,6 +71,15 @@ public final class MemoryPartitionStore implements PartitionStore {
     // The states after the writes that are not durable yet, in their order; the last is current.
     private final ArrayDeque<State> unflushed = new ArrayDeque<>();
     private State durable;
+
+    /** Counts the writes. */
+    private long writes;
+
+    /** Rows that are durable, though the state after so many writes is the first that has them. */
+    private record Ingested(long afterWrites, List<StoreWrite> rows) {}
+
+    private final ArrayDeque<Ingested> ingested = new ArrayDeque<>();
+
     private volatile State current;
 
     public MemoryPartitionStore() {
@@ -71,11 +89,6 @@ public final class MemoryPartitionStore implements PartitionStore {
     private MemoryPartitionStore(State state) {
         durable = state;
         current = state;
-    }
-
-    /** Opens what {@link #checkpoint} wrote. */
-    public static MemoryPartitionStore openCheckpoint(Path directory) throws IOException {
-        return new MemoryPartitionStore(MemoryCheckpoint.read(directory));
     }
 
     @Override
@@ -88,8 +101,10 @@ public final class MemoryPartitionStore implements PartitionStore {
             }
             current = state;
             unflushed.addLast(state);
+            writes++;
             if (unflushed.size() > UNFLUSHED_WRITES_MAX) {
                 durable = unflushed.removeFirst();
+                ingested.removeIf(file -> file.afterWrites() <= writes - unflushed.size());
             }
         } finally {
             guard.leave();
@@ -116,12 +131,23 @@ public final class MemoryPartitionStore implements PartitionStore {
         for (int i = 0; i < kept; i++) {
             survived = unflushed.removeFirst();
         }
-        return new MemoryPartitionStore(survived);
+        return withIngested(survived);
+    }
+
+    /** A store with a state that the writes which are still unflushed come after. */
+    private MemoryPartitionStore withIngested(State survived) {
+        State state = survived;
+        for (Ingested file : ingested) {
+            if (file.afterWrites() > writes - unflushed.size()) {
+                state = state.with(file.rows());
+            }
+        }
+        return new MemoryPartitionStore(state);
     }
 
     /** A store that holds what a crash would certainly leave of this one now. */
     public synchronized MemoryPartitionStore copyOfDurable() {
-        return new MemoryPartitionStore(durable);
+        return withIngested(durable);
     }
 
     /**
@@ -210,6 +236,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         try {
             durable = current;
             unflushed.clear();
+            ingested.clear();
             return durable.appliedPositions();
         } finally {
             guard.leave();
@@ -217,10 +244,24 @@ public final class MemoryPartitionStore implements PartitionStore {
     }
 
     @Override
-    public void checkpoint(Path directory) throws IOException {
+    public StoreFile newFile() {
+        return new MemoryStoreFile();
+    }
+
+    @Override
+    public synchronized void ingest(StoreFile file) throws IOException {
+        List<StoreWrite> rows = ((MemoryStoreFile) file).rows();
+        file.discard();
         guard.enter();
         try {
-            MemoryCheckpoint.write(current, directory);
+            current = current.with(rows);
+            if (unflushed.isEmpty()) {
+                durable = current;
+            } else {
+                unflushed.removeLast();
+                unflushed.addLast(current);
+                ingested.add(new Ingested(writes, rows));
+            }
         } finally {
             guard.leave();
         }

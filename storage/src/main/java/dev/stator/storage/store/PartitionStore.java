@@ -2,7 +2,6 @@ package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It has no log of its own: a write is lost in a crash until a flush contains it, and is then
  * applied again from the replicated log. What a crash leaves is always the result of a prefix of
  * the writes, items and positions together, so the positions found at the next opening tell each
- * group where to go on. May be called from any thread; the writes of one group come from one owner,
- * in the order of its log.
+ * group where to go on. Only {@linkplain #ingest ingested} rows stand outside that order. May be
+ * called from any thread; the writes of one group come from one owner, in the order of its log.
  */
 public interface PartitionStore extends StoreReader, AutoCloseable {
 
@@ -56,11 +55,16 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
      */
     SortedMap<Long, AppliedPosition> flush() throws IOException;
 
+    /** Begins a file; nothing is written yet. */
+    StoreFile newFile();
+
     /**
-     * Writes a copy of the store, with everything written before the call, into a directory that
-     * does not exist yet; to be opened as a store of the same kind.
+     * Adds the rows of a finished file of this store, behind all writes so far, and uses the file
+     * up. They are durable at once, also where a crash loses writes that came before them.
+     *
+     * @throws StoreException as {@link #write} does
      */
-    void checkpoint(Path directory) throws IOException;
+    void ingest(StoreFile file) throws IOException;
 
     /**
      * Puts an empty store in the place of this one, whose content is damaged. Waits for reads under

@@ -49,14 +49,14 @@ public final class PendingBatches {
         if (batch.removesPosition() || !batch.rangeDeletes().isEmpty()) {
             endMerging();
             merged.add(batch);
-            sizeBytes += sizeBytes(batch);
+            sizeBytes += StoreWrite.sizeBytes(batch.writes());
             return;
         }
         Merging group = merging.computeIfAbsent(batch.groupId(), _ -> new Merging(batch));
         group.last = batch;
         for (StoreWrite write : batch.writes()) {
             StoreWrite before = group.newest.put(Bytes.wrap(write.key()), write);
-            sizeBytes += sizeBytes(write) - (before == null ? 0 : sizeBytes(before));
+            sizeBytes += write.sizeBytes() - (before == null ? 0 : before.sizeBytes());
         }
     }
 
@@ -81,19 +81,5 @@ public final class PendingBatches {
         merged = new ArrayList<>();
         sizeBytes = 0;
         return taken;
-    }
-
-    /** What a batch writes, in bytes of keys and values. */
-    public static long sizeBytes(StoreBatch batch) {
-        long bytes = 0;
-        for (StoreWrite write : batch.writes()) {
-            bytes += sizeBytes(write);
-        }
-        return bytes;
-    }
-
-    private static long sizeBytes(StoreWrite write) {
-        return (long) write.key().length
-                + (write instanceof StoreWrite.Put put ? put.value().length() : 0);
     }
 }

@@ -103,7 +103,7 @@ public final class ReplaceableStore implements PartitionStore {
             entries = all.toList();
         }
         for (Path entry : entries) {
-            Files.delete(entry); // A store has no directories in its own.
+            Files.deleteIfExists(entry); // A store has no directories in its own.
         }
         Files.delete(directory);
     }
@@ -228,9 +228,18 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
-    public void checkpoint(Path target) throws IOException {
+    public StoreFile newFile() {
         try {
-            enter().checkpoint(target);
+            return enter().newFile();
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
+    public void ingest(StoreFile file) throws IOException {
+        try {
+            enter().ingest(file);
         } finally {
             leave();
         }

@@ -1,8 +1,8 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.storage.disk.FileDisk;
 import java.io.IOException;
@@ -16,11 +16,15 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.EnvOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -47,6 +51,13 @@ public final class RocksPartitionStore implements PartitionStore {
 
     private static final int RESERVED_BYTES_MAX = 16 << 20;
 
+    /** RocksDB slows writes down from 20 on. */
+    private static final int NEWEST_FILES_MAX = 12;
+
+    private static final long ROOM_MILLIS_MAX = 60_000;
+    private static final long ROOM_LOOK_MILLIS = 20;
+
+    private final Path directory;
     private final UseGuard guard = new UseGuard("the store");
     private final WriteSpace space = new WriteSpace();
     private final RocksSettings settings;
@@ -60,7 +71,8 @@ public final class RocksPartitionStore implements PartitionStore {
             new ConcurrentSkipListMap<>();
 
     private RocksPartitionStore(
-            RocksSettings settings, RocksDB db, List<ColumnFamilyHandle> families) {
+            Path directory, RocksSettings settings, RocksDB db, List<ColumnFamilyHandle> families) {
+        this.directory = directory;
         this.settings = settings;
         this.db = db;
         this.items = families.get(0);
@@ -118,9 +130,10 @@ public final class RocksPartitionStore implements PartitionStore {
             settings.close();
             throw failure("opening " + directory, e);
         }
-        RocksPartitionStore store = new RocksPartitionStore(settings, db, families);
+        RocksPartitionStore store = new RocksPartitionStore(directory, settings, db, families);
         boolean isRead = false;
         try {
+            RocksStoreFile.deleteAllIn(directory);
             store.readPositions();
             isRead = true;
         } finally {
@@ -357,14 +370,55 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
-    public void checkpoint(Path directory) throws IOException {
+    public StoreFile newFile() {
         guard.enter();
-        try (Checkpoint checkpoint = Checkpoint.create(db)) {
-            checkpoint.createCheckpoint(directory.toString());
-        } catch (RocksDBException e) {
-            throw failure("writing a checkpoint", e);
+        try {
+            return new RocksStoreFile(
+                    directory,
+                    new Options(settings.database, settings.items).setListeners(List.of()),
+                    new EnvOptions(settings.database),
+                    this::awaitRoom);
         } finally {
             guard.leave();
+        }
+    }
+
+    /** Files that come faster than they are compacted would stall the writes of all groups. */
+    private void awaitRoom() {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ROOM_MILLIS_MAX);
+        while (newestFiles() >= NEWEST_FILES_MAX
+                && System.nanoTime() - end < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ROOM_LOOK_MILLIS));
+        }
+    }
+
+    /** Of level 0; none where that cannot be told. */
+    private int newestFiles() {
+        if (!guard.tryEnter()) {
+            return 0;
+        }
+        try {
+            return Integer.parseInt(db.getProperty(items, "rocksdb.num-files-at-level0"));
+        } catch (RocksDBException e) {
+            return 0;
+        } finally {
+            guard.leave();
+        }
+    }
+
+    @Override
+    public void ingest(StoreFile file) throws IOException {
+        guard.enter();
+        try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
+            options.setMoveFiles(true).setWriteGlobalSeqno(false);
+            db.ingestExternalFile(
+                    items, List.of(((RocksStoreFile) file).path().toString()), options);
+        } catch (RocksDBException e) {
+            throw failure("ingesting a file", e);
+        } finally {
+            guard.leave();
+            file.discard();
         }
     }
 

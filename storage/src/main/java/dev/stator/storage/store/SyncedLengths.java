@@ -53,6 +53,8 @@ final class SyncedLengths extends AbstractEventListener {
                 }
             }
         }
+        Files.delete(
+                notes); // A name may come again, for an ingested file of which nothing is told.
     }
 
     @Override
@@ -80,7 +82,7 @@ final class SyncedLengths extends AbstractEventListener {
         }
     }
 
-    /** Copies of the store have files of the same names. */
+    /** Files elsewhere are not its own. */
     private boolean isOfStore(FileOperationInfo operation) {
         return Path.of(operation.getPath()).equals(notes.resolveSibling(name(operation)));
     }

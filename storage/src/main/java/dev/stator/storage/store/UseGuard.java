@@ -21,10 +21,18 @@ final class UseGuard {
     }
 
     void enter() {
-        if (state.incrementAndGet() >= CLOSING) {
-            state.decrementAndGet();
+        if (!tryEnter()) {
             throw new IllegalStateException(name + " is closed");
         }
+    }
+
+    /** False where it is closed. */
+    boolean tryEnter() {
+        if (state.incrementAndGet() >= CLOSING) {
+            state.decrementAndGet();
+            return false;
+        }
+        return true;
     }
 
     void leave() {

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -26,18 +24,8 @@ class MemoryPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     @Override
-    PartitionStore openCheckpoint(Path checkpoint) throws IOException {
-        return MemoryPartitionStore.openCheckpoint(checkpoint);
-    }
-
-    @Override
     void damage(PartitionStore store, byte[] key) {
         ((MemoryPartitionStore) store).flipBit(key, 3);
-    }
-
-    @Override
-    boolean isVolatile() {
-        return true;
     }
 
     @Test
@@ -82,20 +70,18 @@ class MemoryPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     @Test
-    void aDamagedCheckpointIsRefused() throws IOException {
-        MemoryPartitionStore memory = new MemoryPartitionStore();
-        write(memory, 1);
-        Path copy = directory.resolve("copy");
-        memory.checkpoint(copy);
-        Path file = copy.resolve("items");
-        byte[] content = Files.readAllBytes(file);
-        for (int index = 0; index < content.length; index++) {
-            content[index] ^= 1;
-            Files.write(file, content);
-            assertThatThrownBy(() -> MemoryPartitionStore.openCheckpoint(copy))
-                    .as("byte %d", index)
-                    .isInstanceOf(IOException.class);
-            content[index] ^= 1;
+    void aCrashKeepsIngestedRowsThoughItLosesWritesBeforeThem() throws IOException {
+        for (int kept = 0; kept <= 2; kept++) {
+            MemoryPartitionStore memory = new MemoryPartitionStore();
+            write(memory, 1);
+            StoreFile file = memory.newFile();
+            file.append(List.of(new StoreWrite.Put(key("k"), key("of the file"))));
+            file.finish();
+            memory.ingest(file);
+            write(memory, 2);
+            MemoryPartitionStore after = memory.crash(kept);
+            assertThat(lsn(after)).isEqualTo(kept);
+            assertThat(after.get(key("k"))).isEqualTo(key(kept == 2 ? "2" : "of the file"));
         }
     }
 

@@ -40,9 +40,6 @@ abstract class PartitionStoreContractTest {
     abstract PartitionStore crash(PartitionStore store, SplittableRandom choices)
             throws IOException;
 
-    /** Opens what a checkpoint wrote. */
-    abstract PartitionStore openCheckpoint(Path checkpoint) throws IOException;
-
     /** Changes the stored bytes of a key. */
     abstract void damage(PartitionStore store, byte[] key) throws Exception;
 
@@ -318,25 +315,6 @@ abstract class PartitionStoreContractTest {
     }
 
     @Test
-    void anOrderlyCloseLosesNothing() throws IOException {
-        write(1, 1, put("a", "1"));
-        Path copy = directory.resolve("copy");
-        store().checkpoint(copy);
-        PartitionStore first = openCheckpoint(copy);
-        first.write(List.of(batch(1, 2, put("b", "2"))));
-        first.close();
-        first.close();
-        if (!isVolatile()) {
-            try (PartitionStore again = openCheckpoint(copy)) {
-                assertThat(again.get(key("b"))).isEqualTo(key("2"));
-            }
-        }
-    }
-
-    /** Whether a closed store is gone. */
-    abstract boolean isVolatile();
-
-    @Test
     void aCrashLosesASuffixOfTheWritesItemsAndPositionsTogether() throws IOException {
         int lost = 0;
         for (long seed = 1; seed <= 12; seed++) {
@@ -376,20 +354,36 @@ abstract class PartitionStoreContractTest {
     }
 
     @Test
-    void aCheckpointIsACopyOfItsOwn() throws IOException {
-        write(1, 1, put("a", "1"));
+    void anIngestedFileTakesItsPlaceAmongTheWritesAndSurvivesACrash() throws IOException {
+        write(1, 1, put("a", "old"), put("b", "old"), put("z", "old"));
         store().flush();
-        write(1, 2, put("b", "2"));
-        Path copy = directory.resolve("copy");
-        store().checkpoint(copy);
-        write(1, 3, put("c", "3"));
-        try (PartitionStore checkpoint = openCheckpoint(copy)) {
-            assertThat(checkpoint.get(key("b"))).isEqualTo(key("2"));
-            assertThat(checkpoint.get(key("c"))).isNull();
-            assertThat(checkpoint.appliedPositions())
-                    .containsExactly(java.util.Map.entry(1L, new AppliedPosition(2, new byte[0])));
+        StoreFile file = store().newFile();
+        file.append(List.of(put("b", "file"), put("c", "file")));
+        file.append(List.of(put("d", "file")));
+        file.finish();
+        try (StoreView before = store().view()) {
+            assertThat(get("c")).isNull();
+            store().ingest(file);
+            assertThat(before.get(key("b"))).isEqualTo(key("old"));
         }
-        assertThatThrownBy(() -> store().checkpoint(copy)).isInstanceOf(IOException.class);
+        write(1, 2, put("d", "later"));
+        assertThat(List.of(get("a"), get("b"), get("c"), get("d"), get("z")))
+                .containsExactly("old", "file", "file", "later", "old");
+        crash(1);
+        assertThat(List.of(get("b"), get("c"))).containsExactly("file", "file");
+    }
+
+    @Test
+    void aFileRefusesRowsOutOfOrderAndAnyOnceItIsDiscarded() throws IOException {
+        StoreFile file = store().newFile();
+        file.append(List.of(put("b", "1")));
+        assertThatThrownBy(() -> file.append(List.of(put("a", "1"))))
+                .isInstanceOf(StoreException.class);
+        file.discard();
+        assertThatThrownBy(() -> file.append(List.of(put("c", "1"))))
+                .isInstanceOf(StoreException.class);
+        assertThatThrownBy(file::finish).isInstanceOf(StoreException.class);
+        assertThat(get("b")).isNull();
     }
 
     @Test

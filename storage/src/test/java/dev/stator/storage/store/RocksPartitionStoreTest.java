@@ -36,20 +36,61 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     @Override
-    PartitionStore openCheckpoint(Path checkpoint) throws IOException {
-        return RocksPartitionStore.open(checkpoint, SMALL);
-    }
-
-    @Override
     void damage(PartitionStore store, byte[] key) throws Exception {
         byte[] stored = ChecksummedValue.encode(key, StoreValue.of(key("2")));
         stored[0] ^= 8;
         ((RocksPartitionStore) store).writeRaw(key, stored);
     }
 
-    @Override
-    boolean isVolatile() {
-        return false;
+    @Test
+    void anOrderlyCloseLosesNothing() throws IOException {
+        store().write(
+                        List.of(
+                                new StoreBatch(
+                                        1,
+                                        1,
+                                        List.of(new StoreWrite.Put(key("k"), key("1"))),
+                                        List.of())));
+        store().close();
+        store().close();
+        try (PartitionStore again = RocksPartitionStore.open(path(), SMALL)) {
+            assertThat(again.get(key("k"))).isEqualTo(key("1"));
+        }
+    }
+
+    @Test
+    void aStartDeletesFilesThatWereNotIngested() throws IOException {
+        StoreFile file = store().newFile();
+        file.append(List.of(new StoreWrite.Put(key("k"), key("1"))));
+        file.finish();
+        Path left = ((RocksStoreFile) file).path();
+        store().close();
+        assertThat(left).exists();
+        try (PartitionStore again = RocksPartitionStore.open(path(), SMALL)) {
+            assertThat(left).doesNotExist();
+            assertThat(again.get(key("k"))).isNull();
+        }
+        file.discard();
+    }
+
+    @Test
+    void aFileThatIsDamagedWhileItIsWrittenIsNotFinished() throws IOException {
+        StoreFile file = store().newFile();
+        byte[] filler = new byte[4 << 20]; // More than RocksDB holds back.
+        new SplittableRandom(1).nextBytes(filler);
+        file.append(
+                List.of(
+                        new StoreWrite.Put(key("a"), filler),
+                        new StoreWrite.Put(key("b"), filler)));
+        try (RandomAccessFile written =
+                new RandomAccessFile(((RocksStoreFile) file).path().toFile(), "rw")) {
+            written.seek(1000);
+            written.writeLong(0);
+        }
+        assertThatThrownBy(file::finish)
+                .isInstanceOf(StoreException.class)
+                .hasMessageContaining("checksum");
+        file.discard();
     }
 
     @Test

@@ -1,0 +1,53 @@
+package dev.stator.core.node;
+
+/**
+ * How fast a shard sends and takes the rows of snapshots, all of them together: as fast as it can
+ * while it has next to nothing else to do, else at a fixed rate, so that clients come first.
+ */
+final class SnapshotPace {
+    static final long BYTES_PER_SECOND = 8L << 20;
+
+    /** A shard is busy from so many requests and committed entries a second on. */
+    static final int BUSY_EVENTS = 50;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
+    private long countedFromNanos;
+    private int events;
+    private long busyUntilNanos;
+    private long nextAtNanos;
+
+    SnapshotPace(long nowNanos) {
+        countedFromNanos = nowNanos;
+        busyUntilNanos = nowNanos;
+        nextAtNanos = nowNanos;
+    }
+
+    /** The shard has worked for a client. */
+    void onTraffic(long nowNanos) {
+        if (nowNanos - countedFromNanos >= SECOND_NANOS) {
+            countedFromNanos = nowNanos;
+            events = 0;
+        }
+        if (++events == BUSY_EVENTS) {
+            busyUntilNanos = countedFromNanos + 2 * SECOND_NANOS;
+        }
+    }
+
+    boolean allows(long nowNanos) {
+        return !isBusy(nowNanos) || nowNanos - nextAtNanos >= 0;
+    }
+
+    void spend(long bytes, long nowNanos) {
+        if (isBusy(nowNanos)) {
+            // A tick comes late, and that is not to add to the pause.
+            long earliest = nowNanos - StorageShard.TICK_NANOS;
+            long from = nextAtNanos - earliest > 0 ? nextAtNanos : earliest;
+            nextAtNanos = from + bytes * SECOND_NANOS / BYTES_PER_SECOND;
+        }
+    }
+
+    private boolean isBusy(long nowNanos) {
+        return busyUntilNanos - nowNanos > 0;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.stator.core.node;
+
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.SnapshotCursor;
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.replication.GroupId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+
+/** The snapshots that a shard receives, and the parts of them that it has from its last run. */
+final class SnapshotReceiver {
+    /** Of all snapshots together; further chunks are dropped, and sent again. */
+    static final int WAITING_CHUNKS_MAX = 64;
+
+    /** For how many stalls' time a part waits for its replica to be asked to join again. */
+    static final int STALLS_UNTIL_REMOVAL = 4;
+
+    private final StorageShard shard;
+
+    /** In the order of their turns. */
+    private final SequencedMap<GroupId, IncomingSnapshot> incoming = new LinkedHashMap<>();
+
+    private final Map<GroupId, SnapshotCursor> found = new TreeMap<>();
+
+    /** What takes parts out of the store that have no replica. */
+    private final Map<GroupId, StoreBatch> removals = new TreeMap<>();
+
+    private final long removalAtNanos;
+    private long takenBytes;
+
+    SnapshotReceiver(StorageShard shard) {
+        this.shard = shard;
+        this.removalAtNanos = shard.nowNanos() + STALLS_UNTIL_REMOVAL * shard.timing().stallNanos();
+    }
+
+    /** What the store holds at the start. */
+    void start(Map<Long, StorePosition> positions) {
+        positions.forEach((group, position) -> {
+            SnapshotCursor cursor = position.cursor();
+            if (!cursor.isStart()) {
+                found.put(new GroupId(group), cursor);
+            }
+        });
+    }
+
+    /**
+     * Takes a group without a replica out of the store. A part of a snapshot stays for a while: a
+     * new member has no log before its first one is whole, and is asked to join again.
+     */
+    void removeUnlessWanted(GroupId group, StoreBatch removal) {
+        if (found.containsKey(group)) {
+            removals.put(group, removal);
+        } else {
+            shard.port().applyToStore(removal);
+        }
+    }
+
+    /** The group has a replica here, whose is what the store has. */
+    void hosts(GroupId group) {
+        removals.remove(group);
+    }
+
+    /** An offer or a chunk. */
+    void onMessage(HostedReplica replica, Address from, SnapshotMessage message) {
+        IncomingSnapshot snapshot = incoming.get(replica.id());
+        if (snapshot == null) {
+            SnapshotCursor stored = found.remove(replica.id());
+            if (stored == null || replica.isUsable()) {
+                stored = SnapshotCursor.START;
+            }
+            snapshot = new IncomingSnapshot(shard, replica, stored);
+            incoming.put(replica.id(), snapshot);
+        }
+        if (message instanceof SnapshotMessage.SnapshotOffer offer) {
+            snapshot.onOffer(from, offer);
+        } else if (message instanceof SnapshotMessage.SnapshotChunk chunk) {
+            snapshot.onChunk(from, chunk);
+        }
+    }
+
+    /** Whether a chunk may wait that is not the next one of its snapshot. */
+    boolean hasRoom() {
+        return waitingChunks() < WAITING_CHUNKS_MAX;
+    }
+
+    private int waitingChunks() {
+        return incoming.values().stream().mapToInt(IncomingSnapshot::waitingChunks).sum();
+    }
+
+    /** A chunk is written, and it is the turn of other snapshots. */
+    void took(GroupId group, long bytes) {
+        IncomingSnapshot served = incoming.get(group);
+        if (served != null) {
+            incoming.putLast(group, served);
+        }
+        takenBytes += bytes;
+    }
+
+    long takenBytes() {
+        return takenBytes;
+    }
+
+    /** Whether no chunk waits for its time. */
+    boolean isIdle() {
+        return incoming.isEmpty() || waitingChunks() == 0;
+    }
+
+    void onTick() {
+        if (!incoming.isEmpty()) {
+            for (GroupId group : List.copyOf(incoming.keySet())) {
+                IncomingSnapshot snapshot = incoming.get(group);
+                if (snapshot != null && !snapshot.onTick()) {
+                    forget(group);
+                }
+            }
+        }
+        if (!removals.isEmpty() && shard.nowNanos() - removalAtNanos >= 0) {
+            removals.values().forEach(shard.port()::applyToStore);
+            found.keySet().removeAll(removals.keySet());
+            removals.clear();
+        }
+    }
+
+    /** What the store has of the group is no part of a snapshot any more. */
+    void forget(GroupId group) {
+        found.remove(group);
+        IncomingSnapshot snapshot = incoming.remove(group);
+        if (snapshot != null) {
+            snapshot.end();
+        }
+    }
+
+    /** The same for all groups. */
+    void forgetAll() {
+        incoming.values().forEach(IncomingSnapshot::end);
+        incoming.clear();
+        found.clear();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.stator.core.node;
+
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The snapshots that a shard sends, and the views of the store that they are read from. */
+final class SnapshotSender {
+    /** Copies that one shard sends at a time; others wait to be asked for again. */
+    static final int TRANSFERS_MAX = 2;
+
+    private final StorageShard shard;
+    private final Map<Target, SnapshotTransfer> transfers = new LinkedHashMap<>();
+    private final Set<StoreView> views = new LinkedHashSet<>();
+    private long nextId;
+
+    private record Target(GroupId group, NodeId follower) {}
+
+    SnapshotSender(StorageShard shard) {
+        this.shard = shard;
+        this.nextId = shard.leases().incarnation() << 32;
+    }
+
+    /** The follower lacks items, or what the log no longer holds. */
+    void offer(HostedReplica replica, NodeId follower) {
+        Target target = new Target(replica.id(), follower);
+        if (replica.appliedLsn() >= replica.group().snapshotNotBelow(follower)
+                && !transfers.containsKey(target)
+                && transfers.size() < TRANSFERS_MAX
+                && shard.logs().hasRoom()) {
+            SnapshotTransfer transfer = new SnapshotTransfer(shard, replica, follower, nextId++);
+            transfers.put(target, transfer);
+            transfer.begin();
+        }
+    }
+
+    /** An answer of a receiver. */
+    void onMessage(NodeId from, SnapshotMessage message) {
+        SnapshotTransfer transfer = transfers.get(new Target(message.group(), from));
+        if (transfer != null) {
+            transfer.onMessage(message);
+        }
+    }
+
+    void ended(GroupId group, NodeId follower) {
+        transfers.remove(new Target(group, follower));
+    }
+
+    StoreView openView() {
+        StoreView view = shard.port().viewStore();
+        views.add(view);
+        return view;
+    }
+
+    void closeView(StoreView view) {
+        views.remove(view);
+        view.close();
+    }
+
+    /** Whether none is being sent. */
+    boolean isEmpty() {
+        return transfers.isEmpty();
+    }
+
+    void onTick() {
+        if (!transfers.isEmpty()) {
+            List.copyOf(transfers.values()).forEach(SnapshotTransfer::onTick);
+        }
+    }
+
+    /** Sends none any more; what is being read of a view closes it. */
+    void endAll() {
+        List.copyOf(transfers.values()).forEach(SnapshotTransfer::end);
+    }
+
+    /** Closes every view; nothing reads them any more. */
+    void close() {
+        views.forEach(StoreView::close);
+        views.clear();
+        transfers.clear();
+    }
+}

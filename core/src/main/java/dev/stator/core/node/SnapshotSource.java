@@ -1,0 +1,219 @@
+package dev.stator.core.node;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.partition.LogReplay;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.SnapshotCursor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Reads a leader's replica piece by piece. Rows come from a view of the store, in key order. When
+ * the log has grown by enough above that view a newer one takes its place, and the next pieces are
+ * what the entries between the two did to the rows that were read before. So after each piece all
+ * rows below the cursor are as they were at one LSN, and a copy that takes an hour needs the log of
+ * seconds only.
+ */
+final class SnapshotSource {
+    /** The log grows by the bytes of so many chunks before a newer view is taken. */
+    static final int CHUNKS_PER_VIEW = 16;
+
+    /** Entries are replayed by the shard's own thread. */
+    private static final int ENTRIES_PER_PIECE_MAX = 256;
+
+    private static final byte[] ABOVE_ALL_KEYS = {(byte) 0xFF};
+
+    /** What takes a receiver from one cursor to the next. */
+    record Piece(
+            SnapshotCursor from,
+            SnapshotCursor to,
+            List<RangeDelete> rangeDeletes,
+            List<StoreWrite> writes) {
+        boolean isLast() {
+            return Arrays.equals(to.key(), ABOVE_ALL_KEYS);
+        }
+    }
+
+    private final HostedReplica replica;
+    private final StorageShard shard;
+    private final LogReplay replay;
+    private final int chunkBytes;
+    private StoreView view;
+    private StorePosition viewed;
+    private SnapshotCursor cursor = SnapshotCursor.START;
+
+    /** The bytes of the entries above the view, up to an LSN. */
+    private long grownBytes;
+
+    private long countedLsn;
+
+    /** A thread reads the view, which cannot be closed before that is done. */
+    private boolean reading;
+
+    private boolean ended;
+
+    SnapshotSource(HostedReplica replica, StorageShard shard) {
+        this.replica = replica;
+        this.shard = shard;
+        this.replay = new LogReplay(replica.descriptor());
+        this.chunkBytes = shard.limits().snapshotChunkBytes();
+        this.view = shard.snapshots().sender().openView();
+        this.viewed = view.position(replica.id());
+        this.countedLsn = viewed.appliedLsn();
+    }
+
+    /** Of the rows that are read next. */
+    long viewedLsn() {
+        return viewed.appliedLsn();
+    }
+
+    /**
+     * Goes on from what a receiver has, where the log reaches back to that; else from the start.
+     *
+     * @return above which LSN the log is needed
+     */
+    long resume(SnapshotCursor held) {
+        if (held.isStart() || held.lsn() < replica.group().baseLsn()) {
+            return viewed.appliedLsn();
+        }
+        cursor = held;
+        return held.lsn();
+    }
+
+    /** Whether the log has what the receiver lacks, and the view no less than the receiver. */
+    boolean canGoOn() {
+        long neededLsn = cursor.isStart() ? viewed.appliedLsn() : cursor.lsn();
+        return neededLsn >= replica.group().baseLsn() && neededLsn <= viewed.appliedLsn();
+    }
+
+    boolean isReading() {
+        return reading;
+    }
+
+    /** Whether {@link #readChanges} comes next, and not {@link #readRows}. */
+    boolean hasChanges() {
+        return !cursor.isStart() && cursor.lsn() < viewed.appliedLsn();
+    }
+
+    /** Takes a newer view where it is time; rows are to have been read since the last one. */
+    void followLog() {
+        if (!canGoOn()) {
+            return;
+        }
+        while (countedLsn < replica.appliedLsn()) {
+            grownBytes += replica.group().entry(++countedLsn).sizeBytes();
+        }
+        if (grownBytes >= (long) CHUNKS_PER_VIEW * chunkBytes) {
+            shard.snapshots().sender().closeView(view);
+            view = shard.snapshots().sender().openView();
+            viewed = view.position(replica.id());
+            countedLsn = viewed.appliedLsn();
+            grownBytes = 0;
+        }
+    }
+
+    Piece readChanges() {
+        SnapshotCursor from = cursor;
+        List<RangeDelete> deletes = new ArrayList<>();
+        List<StoreWrite> writes = new ArrayList<>();
+        long toLsn = Math.min(viewed.appliedLsn(), from.lsn() + ENTRIES_PER_PIECE_MAX);
+        long bytes = 0;
+        while (cursor.lsn() < toLsn && bytes < chunkBytes) {
+            StoreBatch batch =
+                    replay.batchOf(replica.group().entry(cursor.lsn() + 1), cursor.state());
+            if (!batch.rangeDeletes().isEmpty() && !writes.isEmpty()) {
+                break; // Ranges are deleted before all writes of a piece.
+            }
+            for (RangeDelete delete : batch.rangeDeletes()) {
+                delete.range().below(from.key()).map(RangeDelete::new).ifPresent(deletes::add);
+            }
+            for (StoreWrite write : batch.writes()) {
+                if (Arrays.compareUnsigned(write.key(), from.key()) < 0) {
+                    writes.add(write);
+                    bytes += write.sizeBytes();
+                }
+            }
+            cursor = new SnapshotCursor(from.key(), batch.appliedLsn(), batch.state());
+        }
+        return new Piece(from, cursor, deletes, writes);
+    }
+
+    /** Neither completion is called once it has ended. */
+    void readRows(Consumer<Piece> then, Runnable damaged) {
+        Deque<StoreRange> left = new ArrayDeque<>();
+        for (StoreRange range : StoreKey.allOf(replica.descriptor())) {
+            range.notBelow(cursor.key()).ifPresent(left::add);
+        }
+        reading = true;
+        new Rows(left, then, damaged).readOn();
+    }
+
+    /** Collects from one range after the other until the piece is full. */
+    private final class Rows implements Collector {
+        private final Deque<StoreRange> left;
+        private final Consumer<Piece> then;
+        private final Runnable damaged;
+        private final List<StoreWrite> rows = new ArrayList<>();
+        private long bytes;
+
+        Rows(Deque<StoreRange> left, Consumer<Piece> then, Runnable damaged) {
+            this.left = left;
+            this.then = then;
+            this.damaged = damaged;
+        }
+
+        @Override
+        public boolean collect(byte[] key, byte[] value) {
+            rows.add(new StoreWrite.Put(key, value));
+            bytes += key.length + value.length;
+            return bytes < chunkBytes;
+        }
+
+        void readOn() {
+            boolean isFull = bytes >= chunkBytes;
+            if (!ended && !isFull && !left.isEmpty()) {
+                view.scan(
+                        new ShardPort.StoreScan(left.remove(), true, this),
+                        this::readOn,
+                        this::onDamage);
+            } else if (isStillWanted()) {
+                SnapshotCursor from = cursor;
+                byte[] toKey = isFull ? StoreRange.after(rows.getLast().key()) : ABOVE_ALL_KEYS;
+                cursor = new SnapshotCursor(toKey, viewed.appliedLsn(), viewed.state());
+                then.accept(new Piece(from, cursor, List.of(), rows));
+            }
+        }
+
+        private void onDamage(String detail) {
+            replica.damaged(detail);
+            if (isStillWanted()) {
+                damaged.run();
+            }
+        }
+
+        /** The reading is over. */
+        private boolean isStillWanted() {
+            reading = false;
+            if (ended) {
+                shard.snapshots().sender().closeView(view);
+            }
+            return !ended;
+        }
+    }
+
+    /** Closes the view, once nobody reads it. */
+    void end() {
+        ended = true;
+        if (!reading) {
+            shard.snapshots().sender().closeView(view);
+        }
+    }
+}

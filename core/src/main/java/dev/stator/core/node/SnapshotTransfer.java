@@ -1,0 +1,194 @@
+package dev.stator.core.node;
+
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.SnapshotCursor;
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
+import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
+import dev.stator.replication.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One snapshot on its way from a leader to one member.
+ *
+ * <pre>
+ *           SnapshotWanted             the last chunk is taken; no progress for a while;
+ *  OFFERED ───────────────► SENDING ─► the leadership ends; the store is damaged ──► ENDED
+ * </pre>
+ *
+ * A few chunks are on their way at a time, and those that are not answered are sent again. The next
+ * transfer, of whichever leader, goes on where this one has ended.
+ */
+final class SnapshotTransfer {
+    /** Chunks that are sent and not taken. */
+    static final int WINDOW = 4;
+
+    private final StorageShard shard;
+    private final HostedReplica replica;
+    private final NodeId follower;
+    private final long id;
+
+    /**
+     * Whether the receiver knows cursors. Else all rows come from one view, and without a pause,
+     * since the log above that has to stay.
+     */
+    private final boolean hasSpans;
+
+    private final Deque<SnapshotChunk> unanswered = new ArrayDeque<>();
+    private @Nullable SnapshotSource source;
+    private int nextIndex;
+    private boolean allRead;
+    private boolean ended;
+    private long sentAtNanos;
+    private long progressAtNanos;
+
+    SnapshotTransfer(StorageShard shard, HostedReplica replica, NodeId follower, long id) {
+        this.shard = shard;
+        this.replica = replica;
+        this.follower = follower;
+        this.id = id;
+        this.hasSpans = shard.port().featureLevel() >= FeatureLevel.SNAPSHOT_FILES;
+        this.progressAtNanos = shard.nowNanos();
+    }
+
+    void begin() {
+        if (hasSpans) {
+            offer();
+        } else {
+            sendFrom(SnapshotCursor.START);
+        }
+    }
+
+    private void offer() {
+        send(new SnapshotOffer(replica.id(), id, replica.appliedLsn()));
+    }
+
+    void onMessage(SnapshotMessage message) {
+        if (message.snapshotId() != id) {
+            return;
+        }
+        if (!leads()) {
+            end();
+        } else if (message instanceof SnapshotMessage.SnapshotTaken taken) {
+            onTaken(taken.index());
+        } else if (message instanceof SnapshotMessage.SnapshotWanted wanted && source == null) {
+            sendFrom(wanted.cursor());
+        }
+    }
+
+    private boolean leads() {
+        return replica.isUsable() && replica.leads();
+    }
+
+    private void sendFrom(SnapshotCursor held) {
+        SnapshotSource opened = new SnapshotSource(replica, shard);
+        source = opened;
+        progressAtNanos = shard.nowNanos();
+        replica.group().snapshotBegins(follower, opened.resume(held));
+        fillWindow();
+    }
+
+    private void onTaken(int index) {
+        while (!unanswered.isEmpty() && unanswered.peek().index() <= index) {
+            SnapshotChunk taken = unanswered.remove();
+            progressAtNanos = shard.nowNanos();
+            sentAtNanos = progressAtNanos;
+            if (taken.last()) {
+                end();
+            } else if (taken.hasRows()) {
+                // The changes before these rows are on the receiver's disk.
+                replica.group().snapshotBegins(follower, taken.lsn());
+            }
+        }
+        fillWindow();
+    }
+
+    private void fillWindow() {
+        SnapshotSource from = source;
+        while (from != null
+                && !ended
+                && !allRead
+                && !from.isReading()
+                && unanswered.size() < WINDOW) {
+            if (!leads() || !from.canGoOn()) {
+                end();
+            } else if (from.hasChanges()) {
+                send(from.readChanges());
+            } else if (!hasSpans || shard.snapshots().pace().allows(shard.nowNanos())) {
+                from.readRows(piece -> onRows(from, piece), this::end);
+            } else {
+                return;
+            }
+        }
+    }
+
+    private void onRows(SnapshotSource from, SnapshotSource.Piece piece) {
+        shard.snapshots().pace().spend(StoreWrite.sizeBytes(piece.writes()), shard.nowNanos());
+        send(piece);
+        allRead = piece.isLast();
+        if (hasSpans && !allRead && leads()) {
+            from.followLog();
+        }
+        fillWindow();
+    }
+
+    private void send(SnapshotSource.Piece piece) {
+        SnapshotCursor to = piece.to();
+        SnapshotChunk plain =
+                new SnapshotChunk(
+                        replica.id(),
+                        id,
+                        nextIndex++,
+                        to.lsn(),
+                        to.state(),
+                        piece.writes(),
+                        piece.isLast());
+        SnapshotChunk chunk =
+                hasSpans ? plain.spanning(piece.from(), to.key(), piece.rangeDeletes()) : plain;
+        if (unanswered.isEmpty()) {
+            progressAtNanos = shard.nowNanos();
+        }
+        unanswered.add(chunk);
+        send(chunk);
+    }
+
+    private void send(SnapshotMessage message) {
+        sentAtNanos = shard.nowNanos();
+        shard.port().send(new Envelope(shard.address(), shard.storageOf(follower), message));
+    }
+
+    void onTick() {
+        boolean waits = source == null || !unanswered.isEmpty();
+        boolean hasBegun = source != null && (!waits || unanswered.element().index() > 0);
+        if (!leads()
+                || (!hasBegun && !replica.group().needsSnapshot(follower)) // It came too late.
+                || (waits && shard.nowNanos() - progressAtNanos >= shard.timing().stallNanos())) {
+            end();
+            return;
+        }
+        if (waits && shard.nowNanos() - sentAtNanos >= shard.timing().retransmitNanos() * 2) {
+            if (source == null) {
+                offer();
+            }
+            unanswered.forEach(this::send);
+        }
+        fillWindow();
+    }
+
+    void end() {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        shard.snapshots().sender().ended(replica.id(), follower);
+        replica.group().snapshotEnds(follower);
+        shard.wake(replica); // Its writers may wait for that.
+        if (source != null) {
+            source.end();
+        }
+    }
+}

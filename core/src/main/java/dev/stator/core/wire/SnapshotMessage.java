@@ -1,0 +1,98 @@
+package dev.stator.core.wire;
+
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.replication.GroupId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is said while a leader copies its replica to a member that lacks items, or whose log ends
+ * where the leader's no longer reaches. Below {@link FeatureLevel#SNAPSHOT_FILES} there is no
+ * offer, and chunks have no span.
+ */
+public sealed interface SnapshotMessage extends Message {
+
+    GroupId group();
+
+    /** Rises with each transfer of one sender. */
+    long snapshotId();
+
+    /**
+     * @param lsn up to where the sender's store has the log applied
+     */
+    record SnapshotOffer(GroupId group, long snapshotId, long lsn) implements SnapshotMessage {}
+
+    /**
+     * @param cursor what the receiver has of earlier transfers
+     */
+    record SnapshotWanted(GroupId group, long snapshotId, SnapshotCursor cursor)
+            implements SnapshotMessage {}
+
+    /**
+     * The next rows in key order, or what has changed in those that were sent before.
+     *
+     * @param index of the chunk in the transfer, from 0
+     * @param lsn up to where the log is applied in all that was sent, this chunk included
+     * @param state that goes with the LSN
+     */
+    record SnapshotChunk(
+            GroupId group,
+            long snapshotId,
+            int index,
+            long lsn,
+            byte[] state,
+            List<StoreWrite> writes,
+            boolean last,
+            Optional<Span> span)
+            implements SnapshotMessage {
+
+        /** Without a span. */
+        public SnapshotChunk(
+                GroupId group,
+                long snapshotId,
+                int index,
+                long lsn,
+                byte[] state,
+                List<StoreWrite> writes,
+                boolean last) {
+            this(group, snapshotId, index, lsn, state, writes, last, Optional.empty());
+        }
+
+        /** The same with a span, and the checksum over both. */
+        public SnapshotChunk spanning(SnapshotCursor from, byte[] toKey, List<RangeDelete> gone) {
+            int checksum = ChunkChecksum.of(this, new Span(from, toKey, gone, 0));
+            Optional<Span> sealed = Optional.of(new Span(from, toKey, gone, checksum));
+            return new SnapshotChunk(group, snapshotId, index, lsn, state, writes, last, sealed);
+        }
+
+        /** Whether it has rows, and not changes. */
+        public boolean hasRows() {
+            return span.isEmpty() || !Arrays.equals(span.get().from.key(), span.get().toKey);
+        }
+
+        /** Where a receiver is that has taken it; of no use to anybody where it has no span. */
+        public SnapshotCursor to() {
+            return span.map(known -> new SnapshotCursor(known.toKey, lsn, state))
+                    .orElse(SnapshotCursor.START);
+        }
+
+        /** Whether it is what the sender has read from its store. */
+        public boolean isIntact() {
+            return span.isEmpty() || span.get().checksum == ChunkChecksum.of(this, span.get());
+        }
+    }
+
+    /**
+     * From where to where a chunk takes its receiver.
+     *
+     * @param toKey above that of {@code from} for rows, the same for changes
+     * @param rangeDeletes take effect before the writes
+     * @param checksum CRC32C of the chunk
+     */
+    record Span(SnapshotCursor from, byte[] toKey, List<RangeDelete> rangeDeletes, int checksum) {}
+
+    /** The receiver has all chunks up to this one; after the last one, on its disk. */
+    record SnapshotTaken(GroupId group, long snapshotId, int index) implements SnapshotMessage {}
+}

@@ -1,0 +1,218 @@
+package dev.stator.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.MembershipMessage;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.SnapshotCursor;
+import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
+import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
+import dev.stator.core.wire.SnapshotMessage.SnapshotTaken;
+import dev.stator.core.wire.SnapshotMessage.SnapshotWanted;
+import dev.stator.replication.Limits;
+import dev.stator.replication.Timing;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a shard does with the offers and chunks of a snapshot whose chunks have spans. */
+class SnapshotReceivingTest extends ShardFixture {
+    private static final long LSN = 10;
+    private static final byte[] VALUE = new byte[Limits.DEFAULT.snapshotChunkBytes()];
+
+    private static byte[] key(int row) {
+        byte[] first = StoreKey.allOf(replica(A)).getFirst().from();
+        byte[] key = Arrays.copyOf(first, first.length + 1);
+        key[first.length] = (byte) row;
+        return key;
+    }
+
+    /** Behind so many rows. */
+    private static SnapshotCursor cursor(int rows) {
+        return rows == 0
+                ? SnapshotCursor.START
+                : new SnapshotCursor(StoreRange.after(key(rows - 1)), LSN, STATE);
+    }
+
+    private static SnapshotChunk chunk(long id, int index, int row) {
+        List<StoreWrite> rows = List.of(new StoreWrite.Put(key(row), VALUE));
+        return new SnapshotChunk(GROUP, id, index, LSN, STATE, rows, false)
+                .spanning(cursor(row), cursor(row + 1).key(), List.of());
+    }
+
+    private <T> List<T> sent(Class<T> kind) {
+        return effects.sent.stream()
+                .map(Envelope::message)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .toList();
+    }
+
+    private List<Integer> taken() {
+        return sent(SnapshotTaken.class).stream().map(SnapshotTaken::index).toList();
+    }
+
+    /** What the shard says that it has. */
+    private Optional<SnapshotCursor> offer(long id) {
+        effects.sent.clear();
+        deliver(B, new SnapshotOffer(GROUP, id, LSN));
+        return sent(SnapshotWanted.class).stream().map(SnapshotWanted::cursor).findFirst();
+    }
+
+    private void receive(int rows) {
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+        assertThat(offer(1)).contains(SnapshotCursor.START);
+        for (int row = 0; row < rows; row++) {
+            deliver(B, chunk(1, row, row));
+        }
+    }
+
+    @Test
+    void chunksThatOvertakeEachOtherAreWrittenInTheirOrder() {
+        receive(0);
+        deliver(B, chunk(1, 2, 2));
+        deliver(B, chunk(1, 1, 1));
+        assertThat(effects.batches).isEmpty();
+        deliver(B, chunk(1, 0, 0));
+        assertThat(taken()).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aChunkThatIsNotWhatWasReadIsLeftForItsRepetition() {
+        receive(1);
+        SnapshotChunk sound = chunk(1, 1, 1);
+        byte[] value = VALUE.clone();
+        value[7] ^= 1;
+        List<StoreWrite> rows = List.of(new StoreWrite.Put(key(1), value));
+        deliver(B, new SnapshotChunk(GROUP, 1, 1, LSN, STATE, rows, false, sound.span()));
+        assertThat(taken()).containsExactly(0);
+        deliver(B, sound);
+        assertThat(taken()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aTransferGoesOnFromExactlyWhatIsThere() {
+        receive(2);
+        assertThat(offer(2)).contains(cursor(2));
+        deliver(B, chunk(2, 0, 3));
+        assertThat(taken()).isEmpty();
+        assertThat(offer(3)).contains(cursor(2));
+        assertThat(offer(2)).as("a late offer").isEmpty();
+        deliver(B, chunk(3, 0, 2));
+        assertThat(taken()).containsExactly(0);
+    }
+
+    @Test
+    void noFileIsBegunBeforeTheVoidPositionIsOnDisk() {
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        assertThat(effects.files).isEmpty();
+        effects.flushes.removeLast().run();
+        assertThat(effects.files).hasSize(1);
+    }
+
+    @Test
+    void aFileThatCannotBeWrittenIsGivenUpAndItsRowsComeAgain() {
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        effects.flushes.removeLast().run();
+        effects.files.getFirst().failed.run();
+        assertThat(effects.files.getFirst().discarded).isTrue();
+        assertThat(offer(2)).contains(cursor(SnapshotWriter.BATCHED_CHUNKS));
+    }
+
+    @Test
+    void theFileOfATransferThatHasFallenSilentIsGivenUp() {
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        effects.flushes.removeLast().run();
+        effects.files.getFirst().appended.run();
+        shard.onTick(Timing.DEFAULT.stallNanos());
+        assertThat(effects.files.getFirst().discarded).isFalse();
+        shard.onTick(2 * Timing.DEFAULT.stallNanos());
+        assertThat(effects.files.getFirst().discarded).isTrue();
+    }
+
+    @Test
+    void aDroppedReplicaLeavesNoFile() {
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        effects.flushes.removeLast().run();
+        deliver(B, new Message.DropReplica(1, GROUP));
+        assertThat(effects.files.getFirst().discarded).isTrue();
+    }
+
+    @Test
+    void aFullDiskTakesOnlyTheChunkThatMakesRoom() {
+        effects.diskIsFull = true;
+        receive(2);
+        assertThat(taken()).containsExactly(0);
+        effects.diskIsFull = false;
+        shard.onTick(0);
+        assertThat(taken()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aBusyShardTakesRowsAtItsPace() {
+        receive(0);
+        for (int i = 0; i < SnapshotPace.BUSY_EVENTS; i++) {
+            deliver(B, new Message.PartitionCall(i, GROUP, new PartitionRequest.FindKeptChanges()));
+        }
+        deliver(B, chunk(1, 0, 0));
+        deliver(B, chunk(1, 1, 1));
+        long pauseNanos = VALUE.length * 1_000_000_000L / SnapshotPace.BYTES_PER_SECOND;
+        shard.onTick(pauseNanos / 2);
+        assertThat(taken()).containsExactly(0);
+        shard.onTick(pauseNanos * 2);
+        assertThat(taken()).containsExactly(0, 1);
+    }
+
+    /** The node was stopped while it joined the group. */
+    private void startWithAPart() {
+        ReplicaRecord tombstone =
+                new ReplicaRecord.Dropped(
+                        replica(A, B, C), Optional.of(ReplicaRecord.Left.NOTHING));
+        shard.recover(GROUP, ReplicaRecordCodec.encode(tombstone));
+        shard.start(Map.of(GROUP.value(), StorePosition.voidAt(cursor(2))), 0);
+    }
+
+    private void letPartsExpire() {
+        shard.onTick(SnapshotReceiver.STALLS_UNTIL_REMOVAL * Timing.DEFAULT.stallNanos());
+    }
+
+    @Test
+    void aNewMemberGoesOnAfterARestartAndDeletesWhatLiesAboveItsCursor() {
+        startWithAPart();
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+        letPartsExpire();
+        assertThat(effects.batches).isEmpty();
+        assertThat(offer(1)).contains(cursor(2));
+        deliver(B, chunk(1, 0, 2));
+        assertThat(effects.batches.getFirst().rangeDeletes().getFirst().range().from())
+                .isEqualTo(cursor(2).key());
+    }
+
+    @Test
+    void aPartThatNobodyAsksForIsRemoved() {
+        startWithAPart();
+        assertThat(effects.batches).isEmpty();
+        letPartsExpire();
+        assertThat(effects.batches).singleElement().matches(StoreBatch::removesPosition);
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+        assertThat(offer(1)).contains(SnapshotCursor.START);
+    }
+
+    @Test
+    void aPartGoesWithItsStore() {
+        receive(2);
+        shard.onStoreLost(0);
+        assertThat(offer(2)).contains(SnapshotCursor.START);
+    }
+}

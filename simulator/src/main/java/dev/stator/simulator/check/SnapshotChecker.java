@@ -1,0 +1,100 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.replication.GroupId;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storage.store.AppliedPosition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a snapshot leaves exactly the rows in a store that the log has made up to the
+ * position that it claims. The entries behind it would hide most mistakes by writing over them.
+ */
+final class SnapshotChecker {
+    private static final String NAME = "snapshots";
+
+    /** A row and the hash of its value; null where it is deleted. */
+    private record Row(byte[] key, @Nullable Integer hash) {}
+
+    private record Effect(List<RangeDelete> rangeDeletes, List<Row> rows) {}
+
+    private final Violations violations;
+    private final Map<Long, NavigableMap<Long, Effect>> effects = new HashMap<>();
+
+    /** Where the rows of each group lie: what its first snapshot has cleared. */
+    private final Map<Long, List<RangeDelete>> ranges = new HashMap<>();
+
+    SnapshotChecker(Violations violations) {
+        this.violations = violations;
+    }
+
+    /** An entry is applied for the first time. */
+    void committed(StoreBatch batch) {
+        List<Row> rows = new ArrayList<>();
+        for (StoreWrite write : batch.writes()) {
+            Integer hash =
+                    write instanceof StoreWrite.Put put
+                            ? Arrays.hashCode(put.value().toArray())
+                            : null;
+            rows.add(new Row(write.key(), hash));
+        }
+        effects.computeIfAbsent(batch.groupId(), _ -> new TreeMap<>())
+                .put(batch.appliedLsn(), new Effect(batch.rangeDeletes(), rows));
+    }
+
+    /** A batch of a snapshot goes to a store. */
+    void copied(StoreBatch batch) {
+        if (!batch.rangeDeletes().isEmpty()) {
+            ranges.putIfAbsent(batch.groupId(), batch.rangeDeletes());
+        }
+    }
+
+    /** The store has the last batch of a snapshot, and nothing later of that group. */
+    void filled(SimulatedNode node, GroupId group) {
+        AppliedPosition position = node.store().appliedPositions().get(group.value());
+        if (position == null || position.lsn() == 0) {
+            return; // The replica or the store was given up meanwhile.
+        }
+        NavigableMap<byte[], Integer> found = new TreeMap<>(Arrays::compareUnsigned);
+        try {
+            for (RangeDelete part : ranges.getOrDefault(group.value(), List.of())) {
+                node.store()
+                        .scan(
+                                part.range(),
+                                (key, value) -> found.put(key, Arrays.hashCode(value)) == null);
+            }
+        } catch (IOException e) {
+            return; // Damage, which the replica will meet.
+        }
+        if (!found.equals(rowsAt(group, position.lsn()))) {
+            violations.add(
+                    NAME,
+                    "the snapshot of group %s on %s is not what the log has made up to LSN %d"
+                            .formatted(group, node.name(), position.lsn()));
+        }
+    }
+
+    private NavigableMap<byte[], Integer> rowsAt(GroupId group, long lsn) {
+        NavigableMap<byte[], Integer> rows = new TreeMap<>(Arrays::compareUnsigned);
+        for (Effect effect :
+                effects.getOrDefault(group.value(), new TreeMap<>()).headMap(lsn, true).values()) {
+            for (RangeDelete delete : effect.rangeDeletes()) {
+                StoreRange range = delete.range();
+                rows.subMap(range.from(), range.to()).clear();
+            }
+            effect.rows().forEach(row -> rows.compute(row.key(), (_, _) -> row.hash()));
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.stator.simulator.plant;
+
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
+import dev.stator.core.wire.SnapshotMessage.Span;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A transfer that goes on from an earlier one sends the rest of its own, newer rows, and nothing of
+ * what has changed in those of the earlier one.
+ */
+final class ResumesAnotherSnapshot implements ShardPlant {
+    private final Set<Long> resumed = new HashSet<>();
+
+    @Override
+    public Envelope leaving(Envelope envelope) {
+        if (!(envelope.message() instanceof SnapshotChunk chunk) || chunk.hasRows()) {
+            return envelope;
+        }
+        if (chunk.index() == 0) {
+            resumed.add(chunk.snapshotId());
+        }
+        if (!resumed.contains(chunk.snapshotId())) {
+            return envelope;
+        }
+        Span span = chunk.span().orElseThrow();
+        SnapshotChunk empty =
+                new SnapshotChunk(
+                        chunk.group(),
+                        chunk.snapshotId(),
+                        chunk.index(),
+                        chunk.lsn(),
+                        chunk.state(),
+                        List.of(),
+                        false);
+        return new Envelope(
+                envelope.from(),
+                envelope.to(),
+                empty.spanning(span.from(), span.toKey(), List.of()));
+    }
+}

@@ -1,0 +1,112 @@
+package dev.stator.storage.store;
+
+import dev.stator.core.store.StoreWrite;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A table file of RocksDB in the directory of its store, under a name that RocksDB passes over. */
+final class RocksStoreFile implements StoreFile {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksStoreFile.class);
+    private static final String PREFIX = "incoming-";
+
+    private final Path path;
+    private final Options options;
+    private final EnvOptions fileOptions;
+    private final Runnable awaitRoom;
+    private final WriteSpace space = new WriteSpace();
+    private @Nullable SstFileWriter writer;
+    private boolean discarded;
+
+    /**
+     * @param options of the store's items; freed with the file, as are the others
+     * @param awaitRoom waits, for a bounded time, until the store can take one file more
+     */
+    RocksStoreFile(Path directory, Options options, EnvOptions fileOptions, Runnable awaitRoom) {
+        this.path = directory.resolve(PREFIX + UUID.randomUUID());
+        this.options = options;
+        this.fileOptions = fileOptions;
+        this.awaitRoom = awaitRoom;
+    }
+
+    /** Deletes what an earlier run has not ingested. */
+    static void deleteAllIn(Path directory) throws IOException {
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, PREFIX + "*")) {
+            for (Path file : left) {
+                Files.deleteIfExists(file);
+            }
+        }
+    }
+
+    Path path() {
+        return path;
+    }
+
+    @Override
+    public synchronized void append(List<StoreWrite> rows) throws IOException {
+        try {
+            SstFileWriter target = writer();
+            for (StoreWrite row : rows) {
+                StoreWrite.Put put = (StoreWrite.Put) row;
+                target.put(space.key(put.key()), space.checksummed(put.key(), put.value()));
+            }
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot write " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    private SstFileWriter writer() throws StoreException, RocksDBException {
+        if (discarded) {
+            throw new StoreException(path + " was discarded");
+        }
+        if (writer == null) {
+            writer = new SstFileWriter(fileOptions, options);
+            writer.open(path.toString());
+        }
+        return writer;
+    }
+
+    @Override
+    public void finish() throws IOException {
+        complete();
+        awaitRoom.run();
+    }
+
+    private synchronized void complete() throws StoreException {
+        try {
+            writer().finish();
+            try (SstFileReader reader = new SstFileReader(options)) {
+                reader.open(path.toString());
+                reader.verifyChecksum();
+            }
+        } catch (RocksDBException e) {
+            throw new StoreException("cannot finish " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public synchronized void discard() {
+        discarded = true;
+        if (writer != null) {
+            writer.close();
+        }
+        fileOptions.close();
+        options.close();
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            LOG.warn("{} stays until the next start: {}", path, e.toString());
+        }
+    }
+}
