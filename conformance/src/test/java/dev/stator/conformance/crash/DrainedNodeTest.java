@@ -54,6 +54,8 @@ class DrainedNodeTest {
                     .until(() -> admin(cluster, "nodes").matches("(?s).*giga +g +active.*"));
             assertThat(admin(cluster, "remove", "gamma")).contains("is not drained");
             assertThat(admin(cluster, "drain", "nobody")).contains("no node 'nobody'");
+            assertThat(admin(cluster, "replace", "gamma")).contains("'gamma' is alive");
+            assertThat(admin(cluster, "nodes")).containsPattern("alpha .* GiB \\(\\d+%\\) +\\d+%");
             await().atMost(PATIENCE)
                     .until(() ->
                             admin(cluster, "drain", "gamma").matches("(?s).*gamma +g +drain.*"));
@@ -64,6 +66,12 @@ class DrainedNodeTest {
             assertThat(cluster.ends("gamma")).isTrue();
             writers.awaitMore(WRITES, List.of("alpha", "beta"));
             cluster.kill("alpha");
+            assertThat(
+                            await().atMost(PATIENCE)
+                                    .until(
+                                            () -> admin(cluster, "replace", "alpha"),
+                                            answer -> answer.contains("Validation")))
+                    .contains("No node can take the replicas of node 'alpha'");
             writers.awaitMore(WRITES, List.of("beta"));
         } finally {
             writers.stop();

@@ -7,6 +7,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.error.ApiError;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,6 +32,8 @@ final class AddNodeTask extends NodesTask {
                 before.named(added.name()).filter(node -> !node.node().equals(added.node()));
         if (records().level() < FeatureLevel.NODES_JOIN) {
             fail(AdminErrors.NODES_STAY);
+        } else if (!added.rack().isEmpty() && records().level() < FeatureLevel.PLACEMENT) {
+            fail(AdminErrors.NO_RACKS_YET);
         } else if (namesake.isPresent() && mayBeReplaced(namesake.get())) {
             write(
                     before,
@@ -85,15 +88,25 @@ final class AddNodeTask extends NodesTask {
         } else if (!needed.isEmpty()) {
             fail(AdminErrors.onlyOne(added.name(), needed));
         } else {
-            boolean isElsewhere = !known.rpc().equals(added.rpc());
             write(
                     before,
                     before.with(changed),
-                    isElsewhere
-                            ? "node '%s' is reached at %s".formatted(added.name(), added.rpc())
-                            : "node '%s' has the role %s from now on"
-                                    .formatted(added.name(), added.roles()));
+                    "node '%s' %s".formatted(added.name(), news(known)));
         }
+    }
+
+    private String news(ClusterNode known) {
+        List<String> news = new ArrayList<>();
+        if (!known.rpc().equals(added.rpc())) {
+            news.add("is reached at " + added.rpc());
+        }
+        if (!known.roles().equals(added.roles())) {
+            news.add("has the role %s from now on".formatted(added.roles()));
+        }
+        if (!known.rack().equals(added.rack())) {
+            news.add(added.rack().isEmpty() ? "is in no rack" : "is in rack " + added.rack());
+        }
+        return String.join(", and ", news);
     }
 
     @Override

@@ -31,6 +31,11 @@ final class AdminErrors {
             new ApiError.Validation(
                     "Nodes cannot join or be removed before all nodes of the cluster run a version of"
                             + " Stator that can");
+    static final ApiError NO_RACKS_YET =
+            new ApiError.Validation(
+                    "Racks cannot be declared before all nodes of the cluster run a version of Stator"
+                            + " that knows them");
+
     static final ApiError PROTECTED =
             new ApiError.Validation(
                     "Resource cannot be deleted as it is currently protected against deletion."

@@ -13,6 +13,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.ReplicaDropped;
 import dev.stator.core.wire.Message.ReplicaHosted;
+import dev.stator.core.wire.MetadataMessage.AskUsage;
 import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
@@ -22,7 +23,9 @@ import dev.stator.core.wire.MetadataMessage.PushNodes;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
+import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -50,6 +53,7 @@ public final class AutoAdmin {
     private final KnownReports<GroupRoute> routes = KnownReports.ofRoutes();
     private final KnownReports<GroupContents> contents = KnownReports.ofContents();
     private final KnownReports<GroupProgress> progress = KnownReports.ofProgress();
+    private final LeaderChanges leaderChanges = new LeaderChanges();
     private final HeldAnswers answers = new HeldAnswers();
     private final Clock clock = new Clock();
     private final Tenure.Surroundings surroundings;
@@ -140,6 +144,14 @@ public final class AutoAdmin {
 
         /** Something has become of nodes or groups, for whoever reads the log. */
         default void happened(String event) {}
+
+        /** A group that this node leads has had another leader, or other members, until now. */
+        default void groupChanged(GroupRoute before, GroupRoute after) {}
+
+        /** How full and how busy this node is. */
+        default NodeUsage usage() {
+            return NodeUsage.NONE;
+        }
     }
 
     /**
@@ -159,6 +171,7 @@ public final class AutoAdmin {
                         List.copyOf(founders),
                         routes,
                         progress,
+                        leaderChanges,
                         new Descriptions(contents),
                         answers,
                         new NamedKeys(host::keyNamed),
@@ -207,6 +220,17 @@ public final class AutoAdmin {
             case ProgressTold(List<GroupProgress> told) ->
                     told.forEach(report -> progress.put(report, clock.nowNanos));
             case PushNodes(NodeList nodes) -> surroundings.host().nodesKnown(nodes);
+            case AskUsage(long callId) ->
+                    send.accept(
+                            new Envelope(
+                                    self,
+                                    envelope.from(),
+                                    new UsageTold(callId, surroundings.host().usage())));
+            case UsageTold answer -> {
+                if (present != null) {
+                    present.told(from, answer);
+                }
+            }
             case PartitionAnswer(long callId, var response) -> {
                 if (present != null) {
                     present.answered(callId, response);
@@ -256,6 +280,8 @@ public final class AutoAdmin {
         answers.expire(nowNanos);
         if (tenure != null) {
             tenure.tick();
+        } else {
+            leaderChanges.forget(nowNanos);
         }
         finish();
     }
@@ -275,9 +301,25 @@ public final class AutoAdmin {
     }
 
     private void note(GroupRoute route) {
+        routes.find(route.group())
+                .filter(before -> isNews(route, before))
+                .ifPresent(before -> changed(before, route));
         routes.put(route, clock.nowNanos);
         if (tenure != null) {
             tenure.led(route.group());
+        }
+    }
+
+    private static boolean isNews(GroupRoute route, GroupRoute known) {
+        return route.ballotRound() >= known.ballotRound()
+                && !(route.leader().equals(known.leader())
+                        && route.members().equals(known.members()));
+    }
+
+    private void changed(GroupRoute before, GroupRoute after) {
+        leaderChanges.note(before, after, clock.nowNanos);
+        if (after.leader().equals(self.node())) {
+            surroundings.host().groupChanged(before, after);
         }
     }
 

@@ -39,6 +39,11 @@ final class Descriptions {
         return new TableContents(sum(table.partitions()), indexes);
     }
 
+    /** Of the items of a partition; zero until they are counted. */
+    long sizeBytes(PartitionDescriptor partition) {
+        return sum(List.of(partition)).sizeBytes();
+    }
+
     private Contents sum(List<PartitionDescriptor> partitions) {
         Contents sum = Contents.NONE;
         for (PartitionDescriptor partition : partitions) {

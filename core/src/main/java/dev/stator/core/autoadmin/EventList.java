@@ -6,7 +6,9 @@ import dev.stator.model.AttributesBuilder;
 import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -18,8 +20,11 @@ import java.util.concurrent.TimeUnit;
 record EventList(long version, List<ClusterEvent> events) {
     static final EventList NONE = new EventList(0, List.of());
 
-    /** The item has room for some 2,000. */
-    static final int EVENTS_MAX = 500;
+    /** Some 2,000 events, well within the size of an item; beyond it the oldest go. */
+    static final int BYTES_MAX = 256 << 10;
+
+    /** What an event takes besides its text, at most. */
+    private static final long EVENT_BYTES = 32;
 
     static final long KEPT_MILLIS = TimeUnit.HOURS.toMillis(24);
 
@@ -34,9 +39,18 @@ record EventList(long version, List<ClusterEvent> events) {
     EventList adding(List<ClusterEvent> added, long nowMillis) {
         List<ClusterEvent> all = new ArrayList<>(events);
         all.addAll(added);
+        all.sort(Comparator.comparingLong(ClusterEvent::atMillis));
         all.removeIf(event -> nowMillis - event.atMillis() >= KEPT_MILLIS);
-        return new EventList(
-                version + 1, all.subList(Math.max(0, all.size() - EVENTS_MAX), all.size()));
+        long bytes = all.stream().mapToLong(EventList::sizeBytes).sum();
+        int first = 0;
+        while (bytes > BYTES_MAX) {
+            bytes -= sizeBytes(all.get(first++));
+        }
+        return new EventList(version + 1, all.subList(first, all.size()));
+    }
+
+    private static long sizeBytes(ClusterEvent event) {
+        return EVENT_BYTES + event.text().getBytes(StandardCharsets.UTF_8).length;
     }
 
     AttributeValue encode() {

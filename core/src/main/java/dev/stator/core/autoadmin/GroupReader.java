@@ -5,7 +5,6 @@ import dev.stator.core.wire.AdminMessage.AdminRequest.ListGroups;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
-import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.model.table.PartitionDescriptor;
@@ -64,17 +63,13 @@ final class GroupReader {
         return new GroupReport(
                 group.value(),
                 table,
-                route.map(known -> name(known.leader())).orElse(""),
+                route.map(known -> tenure.name(known.leader())).orElse(""),
                 route.map(GroupRoute::members).orElse(members).stream()
                         .map(member ->
                                 new MemberReport(
-                                        name(member.node()),
+                                        tenure.name(member.node()),
                                         member.role(),
                                         missing.getOrDefault(member.node(), 0L)))
                         .toList());
-    }
-
-    private String name(NodeId node) {
-        return tenure.records().nodes().find(node).map(ClusterNode::name).orElse(node.toString());
     }
 }

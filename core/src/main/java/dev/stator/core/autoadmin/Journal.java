@@ -1,23 +1,25 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.wire.AdminMessage.ClusterEvent;
+import dev.stator.replication.GroupId;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Keeps what becomes of nodes and groups, for operators. Of what happens to many groups for one
  * reason there is one event for some seconds.
  */
 final class Journal {
-    static final long GATHERED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Groups that an event names; the others are counted. */
+    private static final int NAMED_GROUPS_MAX = 10;
 
     private final Tenure tenure;
     private final List<ClusterEvent> unwritten = new ArrayList<>();
-    private final Map<String, Integer> gathered = new LinkedHashMap<>();
-    private long gatheredSinceNanos;
+    private final GatheredGroups<String> gathered = new GatheredGroups<>();
     private boolean writing;
 
     Journal(Tenure tenure) {
@@ -25,24 +27,45 @@ final class Journal {
     }
 
     void note(String text) {
-        unwritten.add(new ClusterEvent(tenure.wallMillis(), text));
+        note(text, tenure.nowNanos());
+    }
+
+    private void note(String text, long sinceNanos) {
+        long agoMillis = TimeUnit.NANOSECONDS.toMillis(tenure.nowNanos() - sinceNanos);
+        unwritten.add(new ClusterEvent(tenure.wallMillis() - agoMillis, text));
         tenure.host().happened(text);
     }
 
     /** It happens to one group more. */
-    void noteGroup(String reason) {
-        if (gathered.isEmpty()) {
-            gatheredSinceNanos = tenure.nowNanos();
-        }
-        gathered.merge(reason, 1, Integer::sum);
+    void noteGroup(GroupId group, String reason) {
+        gathered.add(reason, group, tenure.nowNanos());
     }
 
-    void tick() {
-        if (!gathered.isEmpty() && tenure.nowNanos() - gatheredSinceNanos >= GATHERED_NANOS) {
-            gathered.forEach((reason, groups) ->
-                    note((groups == 1 ? "1 group: " : groups + " groups: ") + reason));
-            gathered.clear();
-        }
+    /** It has happened to these groups, to the first one at this time. */
+    void note(Set<GroupId> groups, String reason, long sinceNanos) {
+        String named =
+                groups.stream()
+                        .limit(NAMED_GROUPS_MAX)
+                        .map(group -> Long.toUnsignedString(group.value()))
+                        .collect(Collectors.joining(", "));
+        note(
+                groups.size() == 1
+                        ? "1 group: %s (group %s)".formatted(reason, named)
+                        : "%d groups: %s (groups %s%s)"
+                                .formatted(
+                                        groups.size(),
+                                        reason,
+                                        named,
+                                        groups.size() > NAMED_GROUPS_MAX ? ", ..." : ""),
+                sinceNanos);
+    }
+
+    /**
+     * @param mayEnd whether another auto-admin is about to lead: then nothing waits to be gathered
+     */
+    void tick(boolean mayEnd) {
+        (mayEnd ? gathered.takeAll() : gathered.takeDue(tenure.nowNanos()))
+                .forEach(due -> note(due.groups(), due.cause(), due.sinceNanos()));
         if (!unwritten.isEmpty() && !writing && tenure.records().queued() == 0) {
             writing = true;
             tenure.records().submit(new WriteTask());

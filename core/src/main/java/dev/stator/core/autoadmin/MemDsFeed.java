@@ -131,6 +131,12 @@ final class MemDsFeed {
         return listener != null && listener.isAway();
     }
 
+    /** Whether the node has answered later than this. */
+    boolean hasAnsweredAfter(NodeId node, long nanos) {
+        Listener listener = listeners.get(node);
+        return listener != null && listener.hasAnswered && listener.answeredAtNanos - nanos > 0;
+    }
+
     /**
      * The node does not run, so that its MemDS knows nothing and answers nobody.
      *
@@ -197,6 +203,7 @@ final class MemDsFeed {
         private long sentAtNanos;
 
         private long answeredAtNanos;
+        private boolean hasAnswered;
 
         /** It answers when it runs again, and before that it can deny nothing. */
         private boolean stopped;
@@ -288,6 +295,7 @@ final class MemDsFeed {
             }
             underWay = 0;
             stopped = false;
+            hasAnswered = true;
             answeredAtNanos = agenda.nowNanos();
             if (!holdsTables) {
                 isEmpty = true;

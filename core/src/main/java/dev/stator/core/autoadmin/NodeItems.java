@@ -19,6 +19,7 @@ import java.util.Optional;
  * Node, Zone, Name, Rpc
  * Leaves            true, only where it loses its replicas to others
  * Roles             their words, only where it has not all of them
+ * Rack              only where one is declared
  * </pre>
  */
 final class NodeItems {
@@ -27,6 +28,7 @@ final class NodeItems {
     private static final String RPC = "Rpc";
     private static final String LEAVES = "Leaves";
     private static final String ROLES = "Roles";
+    private static final String RACK = "Rack";
 
     private NodeItems() {}
 
@@ -43,6 +45,9 @@ final class NodeItems {
             }
             if (!node.roles().equals(NodeRoles.ALL)) {
                 entry.put(ROLES, encode(node.roles()));
+            }
+            if (!node.rack().isEmpty()) {
+                entry.put(RACK, new AttributeValue.S(node.rack()));
             }
             encoded.add(entry.toMap());
         }
@@ -63,7 +68,8 @@ final class NodeItems {
                             SystemItems.string(entry, NAME),
                             SystemItems.string(entry, RPC),
                             entry.get(LEAVES) != null,
-                            roles(SystemItems.list(entry, ROLES))));
+                            roles(SystemItems.list(entry, ROLES)),
+                            entry.get(RACK) == null ? "" : SystemItems.string(entry, RACK)));
         }
         return nodes;
     }

@@ -60,15 +60,19 @@ final class Occupancy {
     }
 
     AdminResponse describe() {
+        Headroom headroom = tenure.headroom();
         return new AdminResponse.Nodes(
-                tenure.records().nodes().nodes().stream().map(this::describe).toList());
+                tenure.records().nodes().nodes().stream()
+                        .map(node -> describe(node, headroom))
+                        .toList());
     }
 
-    private NodeReport describe(ClusterNode node) {
+    private NodeReport describe(ClusterNode node, Headroom headroom) {
         return new NodeReport(
                 node,
                 tenure.feed().isAway(node.node()),
                 replicasOn(node.node()),
-                leads.getOrDefault(node.node(), 0));
+                leads.getOrDefault(node.node(), 0),
+                headroom.of(node.node()));
     }
 }

@@ -6,65 +6,95 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * Chooses the members of new groups: three nodes, in three zones as far as there are as many. The
- * first member is the preferred leader; it rotates, so that the leaders of one table, and the first
- * leaders of many small tables, are spread over zones and nodes.
+ * Chooses the members of new groups: three nodes in three zones. The zones take turns, and so do
+ * the racks of a zone and the nodes of a rack. The first member is the preferred leader, so that
+ * the leaders of one table, and the first leaders of many small tables, are spread in the same way.
  */
 final class Placement {
     static final int REPLICAS = 3;
 
-    /** Zone by zone in turn: the first node of each, then the second of each. */
-    private final List<ClusterNode> ring = new ArrayList<>();
+    /** The nodes of each zone, in the order of their turns. */
+    private final List<List<ClusterNode>> zones;
 
-    Placement(List<ClusterNode> nodes) {
-        TreeMap<String, List<ClusterNode>> zones = new TreeMap<>();
-        for (ClusterNode node : nodes) {
-            zones.computeIfAbsent(node.zone(), zone -> new ArrayList<>()).add(node);
+    private Placement(List<List<ClusterNode>> zones) {
+        this.zones = zones;
+    }
+
+    /**
+     * Among the nodes that store items and stay, if these are in enough zones. Of a zone only those
+     * get replicas against which the least speaks.
+     */
+    static Placement among(List<ClusterNode> nodes, Predicate<NodeId> isAway, Headroom headroom) {
+        List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, nodes);
+        List<ClusterNode> staying = storing.stream().filter(node -> !node.leaves()).toList();
+        boolean isEnough = by(ClusterNode::zone, staying).size() >= REPLICAS;
+        Comparator<ClusterNode> fittestFirst =
+                Comparator.<ClusterNode, Boolean>comparing(node -> isAway.test(node.node()))
+                        .thenComparing(node -> headroom.strain(node.node()));
+        List<List<ClusterNode>> zones = new ArrayList<>();
+        for (List<ClusterNode> zone : by(ClusterNode::zone, isEnough ? staying : storing)) {
+            ClusterNode fittest = Collections.min(zone, fittestFirst);
+            zones.add(
+                    inTurn(
+                            by(
+                                    ClusterNode::rack,
+                                    zone.stream()
+                                            .filter(node ->
+                                                    fittestFirst.compare(node, fittest) == 0)
+                                            .toList())));
         }
-        for (int i = 0; ring.size() < nodes.size(); i++) {
-            for (List<ClusterNode> zone : zones.values()) {
-                if (i < zone.size()) {
-                    ring.add(zone.get(i));
+        return new Placement(zones);
+    }
+
+    private static List<List<ClusterNode>> by(
+            Function<ClusterNode, String> place, List<ClusterNode> nodes) {
+        TreeMap<String, List<ClusterNode>> places = new TreeMap<>();
+        for (ClusterNode node : nodes) {
+            places.computeIfAbsent(place.apply(node), _ -> new ArrayList<>()).add(node);
+        }
+        return List.copyOf(places.values());
+    }
+
+    /** The first node of each rack, then the second of each. */
+    private static List<ClusterNode> inTurn(List<List<ClusterNode>> racks) {
+        List<ClusterNode> all = new ArrayList<>();
+        int largest = racks.stream().mapToInt(List::size).max().orElse(0);
+        for (int i = 0; i < largest; i++) {
+            for (List<ClusterNode> rack : racks) {
+                if (i < rack.size()) {
+                    all.add(rack.get(i));
                 }
             }
         }
-    }
-
-    /** Among the nodes that store items and stay, if these are in enough zones. */
-    static Placement among(List<ClusterNode> nodes) {
-        List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, nodes);
-        List<ClusterNode> staying = storing.stream().filter(node -> !node.leaves()).toList();
-        boolean isEnough = staying.stream().map(ClusterNode::zone).distinct().count() >= REPLICAS;
-        return new Placement(isEnough ? staying : storing);
+        return all;
     }
 
     /** The members of a group, the turn-th of all. */
     List<Member> members(long turn) {
-        List<NodeId> chosen = new ArrayList<>();
-        Set<String> zones = new HashSet<>();
-        int first = Math.floorMod(turn, ring.size());
-        for (int i = 0; i < ring.size() && chosen.size() < REPLICAS; i++) {
-            ClusterNode node = ring.get((first + i) % ring.size());
-            if (zones.add(node.zone())) {
-                chosen.add(node.node());
-            }
+        Set<Member> members = new LinkedHashSet<>();
+        for (long next = turn; next < turn + REPLICAS; next++) {
+            List<ClusterNode> zone = zones.get(Math.floorMod(next, zones.size()));
+            ClusterNode node = nodeOf(zone, turn);
+            members.add(new Member(node.node(), Member.Role.STORAGE));
         }
-        for (int i = 0; i < ring.size() && chosen.size() < REPLICAS; i++) {
-            NodeId node = ring.get((first + i) % ring.size()).node();
-            if (!chosen.contains(node)) {
-                chosen.add(node);
-            }
-        }
-        List<Member> members = new ArrayList<>();
-        for (NodeId node : chosen) {
-            members.add(new Member(node, Member.Role.STORAGE));
-        }
-        return members;
+        return List.copyOf(members);
+    }
+
+    /**
+     * One is skipped whenever zones and nodes begin anew together: else some would never be first.
+     */
+    private ClusterNode nodeOf(List<ClusterNode> zone, long turn) {
+        int cycle = zone.size() % zones.size() == 0 ? zone.size() : zone.size() * zones.size();
+        return zone.get(Math.floorMod(turn + turn / cycle, zone.size()));
     }
 }

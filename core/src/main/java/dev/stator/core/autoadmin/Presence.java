@@ -18,6 +18,7 @@ final class Presence implements Succession.Nodes {
 
     /** To be called often. */
     void watch() {
+        awaySinceNanos.keySet().removeIf(node -> tenure.records().nodes().find(node).isEmpty());
         for (ClusterNode node : all()) {
             if (tenure.feed().isAway(node.node())) {
                 if (awaySinceNanos.putIfAbsent(node.node(), tenure.nowNanos()) == null) {
@@ -32,6 +33,11 @@ final class Presence implements Succession.Nodes {
     @Override
     public List<ClusterNode> all() {
         return tenure.records().nodes().nodes();
+    }
+
+    @Override
+    public boolean isAway(NodeId node) {
+        return awaySinceNanos.containsKey(node);
     }
 
     private boolean isAwayFor(NodeId node, long nanos) {
@@ -51,24 +57,24 @@ final class Presence implements Succession.Nodes {
     @Override
     public String reasonOfEnd(NodeId node) {
         return tenure.records().nodes().find(node).filter(ClusterNode::leaves).isPresent()
-                ? "it is drained"
+                ? isAway(node) ? "an operator has given it up" : "it is drained"
                 : "it has been away for long";
     }
 
     @Override
     public String name(NodeId node) {
-        return tenure.records().nodes().find(node).map(ClusterNode::name).orElse(node.toString());
+        return tenure.name(node);
     }
 
-    /** Whether others stand in for a node, which may yet come back. */
+    /** Whether others stand in for a node: for one that is given up as soon as it is away. */
     @Override
     public boolean isAbsent(NodeId node) {
-        return isAwayFor(node, tenure.periods().standInAfterNanos());
+        return isAwayFor(node, isGivenUp(node) ? 0 : tenure.periods().standInAfterNanos());
     }
 
     /** Whether a node is there, and stays. */
     @Override
     public boolean mayTake(NodeId node) {
-        return !awaySinceNanos.containsKey(node) && !isGivenUp(node);
+        return !isAway(node) && !isGivenUp(node);
     }
 }

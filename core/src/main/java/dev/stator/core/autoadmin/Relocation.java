@@ -7,23 +7,26 @@ import dev.stator.core.wire.MembershipMessage.ChangeMembers;
 import dev.stator.core.wire.MembershipMessage.TellRemoved;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
-import dev.stator.core.wire.NodeRole;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Gives groups other members: where the nodes of some are leaving or away ({@link Succession}), and
- * where these have more to do than others of their zone. Leaders do the work, and say with their
- * routes who the members are; the records of the tables follow them.
+ * where these are fuller than others of their zone ({@link Balancing}). Leaders do the work, and
+ * say with their routes who the members are; the records of the tables follow them.
  */
 final class Relocation {
     /** Groups that get another member with items at a time. */
@@ -40,6 +43,13 @@ final class Relocation {
     private final Tenure tenure;
     private final SortedMap<GroupId, List<Member>> moves = new TreeMap<>();
     private final Presence presence;
+    private final Balancing balancing = new Balancing();
+
+    /** Of the moves, those that no group needs. Never iterated. */
+    private final Map<GroupId, Balancing.Move> optional = new HashMap<>();
+
+    /** Nodes that are absent, of which it was said that nobody stands in for them. */
+    private final Set<NodeId> unreplaced = new TreeSet<>();
 
     /** Of the moves, those by which somebody gets the items. */
     private long copies;
@@ -65,6 +75,9 @@ final class Relocation {
             return;
         }
         presence.watch();
+        if (tenure.records().isInDoubt()) {
+            return; // Another auto-admin may lead, and what this one knows may be old.
+        }
         if (lookAtNanos - tenure.nowNanos() <= 0) {
             lookAtNanos = tenure.nowNanos() + LOOK_EVERY_NANOS;
             look();
@@ -79,26 +92,30 @@ final class Relocation {
         return moves.isEmpty() && !noting;
     }
 
+    /** Whether a node is about to be no member of the system group any more. */
+    boolean takesSystemGroupFrom(NodeId node) {
+        List<Member> wanted = moves.get(GroupId.SYSTEM);
+        return wanted != null && wanted.stream().noneMatch(member -> member.node().equals(node));
+    }
+
     private void look() {
         moves.entrySet().removeIf(move -> isDone(move.getKey(), move.getValue()));
+        optional.keySet().retainAll(moves.keySet());
+        unreplaced.removeIf(node -> !presence.isAbsent(node));
         copies = moves.keySet().stream().filter(this::isCopied).count();
         Load load = load();
         boolean hasStandIns = tenure.records().level() >= FeatureLevel.NODES_JOIN;
-        Succession succession = new Succession(presence, hasStandIns, load);
-        consider(GroupId.SYSTEM, succession);
+        Headroom headroom = tenure.headroom();
+        Succession succession = new Succession(presence, hasStandIns, load, headroom);
+        consider(GroupId.SYSTEM, succession, headroom);
         for (TableRecord record : List.copyOf(tenure.records().all())) {
             noteMembers(record);
             for (PartitionDescriptor partition : record.table().allPartitions()) {
-                consider(new GroupId(partition.groupId()), succession);
+                consider(new GroupId(partition.groupId()), succession, headroom);
             }
         }
         if (moves.isEmpty()) {
-            load.relief(
-                            presence.all().stream()
-                                    .filter(node -> node.has(NodeRole.STORAGE))
-                                    .filter(node -> presence.mayTake(node.node()))
-                                    .toList())
-                    .ifPresent(relief -> relieve(relief, load));
+            balance(new Balancing.View(presence, headroom, load, reportedGroups()));
         }
     }
 
@@ -119,40 +136,40 @@ final class Relocation {
         return load;
     }
 
-    /** Gives some replicas of a node to one of its zone that has fewer. */
-    private void relieve(Load.Relief relief, Load load) {
-        for (TableRecord record : tenure.records().all()) {
-            for (PartitionDescriptor partition : record.table().allPartitions()) {
-                GroupId group = new GroupId(partition.groupId());
-                Optional<GroupRoute> route = tenure.routes().find(group);
-                if (moves.size() < MOVES_MAX && load.isWorth(relief) && route.isPresent()) {
-                    exchanged(route.get().members(), relief)
-                            .ifPresent(wanted -> {
-                                moves.put(group, wanted);
-                                load.move(relief);
-                                tenure.journal()
-                                        .noteGroup(
-                                                "the replica on node '%s' moves to node '%s', which has fewer"
-                                                        .formatted(
-                                                                presence.name(relief.from()),
-                                                                presence.name(relief.to())));
-                            });
-                }
-            }
+    private void balance(Balancing.View view) {
+        for (Balancing.Move move : balancing.plan(view, tenure.nowNanos())) {
+            moves.put(move.group().id(), move.members());
+            optional.put(move.group().id(), move);
+            tenure.journal()
+                    .noteGroup(
+                            move.group().id(),
+                            "the replica on node '%s' moves to node '%s', which has %s"
+                                    .formatted(
+                                            presence.name(move.from()),
+                                            presence.name(move.to()),
+                                            move.isForSpace() ? "room on its disk" : "fewer"));
         }
     }
 
-    /** Empty where the one is no member, the other is one already, or somebody is awaited. */
-    private static Optional<List<Member>> exchanged(List<Member> present, Load.Relief relief) {
-        List<Member> wanted = new ArrayList<>();
-        for (Member member : present) {
-            if (member.node().equals(relief.to()) || member.role() != Member.Role.STORAGE) {
-                return Optional.empty();
+    /**
+     * Those of tables whose leaders have reported and are there: of the others nothing is certain.
+     */
+    private List<Balancing.Group> reportedGroups() {
+        List<Balancing.Group> groups = new ArrayList<>();
+        for (TableRecord record : tenure.records().all()) {
+            for (PartitionDescriptor partition : record.table().allPartitions()) {
+                tenure.routes()
+                        .find(new GroupId(partition.groupId()))
+                        .filter(route -> !presence.isAway(route.leader()))
+                        .ifPresent(route ->
+                                groups.add(
+                                        new Balancing.Group(
+                                                route.group(),
+                                                route.members(),
+                                                tenure.descriptions().sizeBytes(partition))));
             }
-            boolean goes = member.node().equals(relief.from());
-            wanted.add(goes ? new Member(relief.to(), member.role()) : member);
         }
-        return wanted.equals(present) ? Optional.empty() : Optional.of(wanted);
+        return groups;
     }
 
     /** A node has a replica of the group: it may not have heard that it is no member any more. */
@@ -175,10 +192,11 @@ final class Relocation {
                         .isPresent();
     }
 
-    private void consider(GroupId group, Succession succession) {
+    private void consider(GroupId group, Succession succession, Headroom headroom) {
         Optional<GroupRoute> route = tenure.routes().find(group);
         List<Member> known = moves.get(group);
-        if (route.isEmpty() || (known != null && isStillRight(known))) {
+        if (route.isEmpty()
+                || (known != null && isStillRight(known) && !isOutdated(group, headroom))) {
             return;
         }
         List<Member> present = route.get().members();
@@ -188,7 +206,13 @@ final class Relocation {
                         .next(present)
                         .or(() ->
                                 Optional.ofNullable(known)
-                                        .map(_ -> new Succession.Step(present, "it stays")));
+                                        .map(_ ->
+                                                new Succession.Step(
+                                                        present,
+                                                        "the members stay: a node that was to be one is away, drained or full")));
+        if (step.isEmpty()) {
+            noteUnreplaced(present);
+        }
         boolean isCopied = step.isPresent() && isCopied(step.get().members(), present);
         boolean hasRoom =
                 known != null
@@ -196,9 +220,33 @@ final class Relocation {
         if (step.isPresent() && hasRoom) {
             copies += isCopied ? 1 : 0;
             moves.put(group, step.get().members());
+            optional.remove(group);
             ask(group, step.get().members());
-            tenure.journal().noteGroup(step.get().reason());
+            tenure.journal().noteGroup(group, step.get().reason());
         }
+    }
+
+    private void noteUnreplaced(List<Member> present) {
+        for (Member member : present) {
+            if (member.votes()
+                    && presence.isAbsent(member.node())
+                    && unreplaced.add(member.node())) {
+                tenure.journal()
+                        .note(
+                                "no node can stand in for node '%s': its groups go on with a member less"
+                                        .formatted(presence.name(member.node())));
+            }
+        }
+    }
+
+    /**
+     * Whether a move that no group needs goes to a disk that has filled up since it was decided.
+     */
+    private boolean isOutdated(GroupId group, Headroom headroom) {
+        Balancing.Move move = optional.get(group);
+        return move != null
+                && headroom.isFull(move.to())
+                && !headroom.mayRelieve(move.to(), move.from(), 0);
     }
 
     /** Whether nobody who is to be a member has gone since that was decided. */

@@ -7,6 +7,7 @@ import dev.stator.replication.Member;
 import dev.stator.replication.Member.Role;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,14 +21,16 @@ import java.util.Optional;
  *    └──► another one          the log replica gets the items, or another one does
  * </pre>
  *
- * A successor is on a node that has the least to do, in a zone where no other member is. Where
- * there is none, nothing changes. Log replicas go to nodes that host nothing else, where there are
- * any; these never get items.
+ * A successor is in a zone where no other member is: on a node with room, in another rack than one
+ * that is away, that is not busy, and has the fewest replicas, in this order of weight. Where there
+ * is none, nothing changes. Log replicas go to nodes that host nothing else, where there are any;
+ * these never get items.
  */
 final class Succession {
     private final Nodes nodes;
     private final boolean hasStandIns;
     private final Load load;
+    private final Headroom headroom;
 
     /** What is known of the nodes. */
     interface Nodes {
@@ -37,6 +40,9 @@ final class Succession {
          * Whether a node is to lose its replicas to others: it leaves, or has been away for long.
          */
         boolean isGivenUp(NodeId node);
+
+        /** Whether a node does not answer, if only since a moment. */
+        boolean isAway(NodeId node);
 
         /** Whether others stand in for a node, which may yet come back. */
         boolean isAbsent(NodeId node);
@@ -64,10 +70,11 @@ final class Succession {
     /**
      * @param hasStandIns whether every node knows log replicas
      */
-    Succession(Nodes nodes, boolean hasStandIns, Load load) {
+    Succession(Nodes nodes, boolean hasStandIns, Load load, Headroom headroom) {
         this.nodes = nodes;
         this.hasStandIns = hasStandIns;
         this.load = load;
+        this.headroom = headroom;
     }
 
     /** What a group is to have next; empty where it may stay as it is. */
@@ -108,10 +115,11 @@ final class Succession {
     private Optional<Step> succeeded(List<Member> present) {
         for (Member member : present) {
             boolean isGivenUp = nodes.isGivenUp(member.node());
-            boolean goes = isGivenUp || (hasStandIns && nodes.isAbsent(member.node()));
+            boolean isAbsent = hasStandIns && nodes.isAbsent(member.node());
+            // A stand-in first: it votes within seconds, and copies of items wait for their turn.
             Optional<Step> wanted =
-                    goes && member.votes()
-                            ? succeeded(present, member, isGivenUp)
+                    (isGivenUp || isAbsent) && member.votes()
+                            ? succeeded(present, member, !isAbsent)
                             : Optional.empty();
             if (wanted.isPresent()) {
                 return wanted;
@@ -123,10 +131,8 @@ final class Succession {
     private Optional<Step> succeeded(List<Member> present, Member gone, boolean isGivenUp) {
         Role role = isGivenUp ? gone.role() : Role.LOG;
         Optional<NodeId> successor = successor(gone, role, present);
-        if (successor.isEmpty()) { // Somebody may at least stand in.
-            return isGivenUp && hasStandIns && nodes.isAbsent(gone.node())
-                    ? succeeded(present, gone, false)
-                    : Optional.empty();
+        if (successor.isEmpty()) {
+            return Optional.empty();
         }
         List<Member> wanted = new ArrayList<>(present);
         wanted.set(present.indexOf(gone), new Member(successor.get(), role));
@@ -206,16 +212,21 @@ final class Succession {
 
     /**
      * Where the items go that a log replica lacks: to its node, or where that is gone as well, or
-     * hosts logs only, to another one.
+     * hosts logs only, or is nearly full, to another one.
      */
     private Optional<NodeId> placeOf(Member standIn, List<Member> present) {
         NodeId node = standIn.node();
         boolean mayStore =
                 NodeList.with(NodeRole.STORAGE, nodes.all()).stream()
                         .anyMatch(known -> known.node().equals(node));
-        return nodes.isAbsent(node) || nodes.isGivenUp(node) || !mayStore
-                ? successor(standIn, Role.STORAGE, present)
-                : Optional.of(node);
+        if (nodes.isAbsent(node) || nodes.isGivenUp(node) || !mayStore) {
+            return successor(standIn, Role.STORAGE, present);
+        }
+        return headroom.hasRoom(node, 0)
+                ? Optional.of(node)
+                : successor(standIn, Role.STORAGE, present)
+                        .filter(other -> headroom.hasRoom(other, 0))
+                        .or(() -> Optional.of(node));
     }
 
     /**
@@ -243,9 +254,22 @@ final class Succession {
         List<ClusterNode> forLogs =
                 role == Role.LOG ? NodeList.with(NodeRole.LOG, free) : List.of();
         Optional<NodeId> successor =
-                load.least(forLogs).or(() -> load.least(NodeList.with(NodeRole.STORAGE, free)));
+                (forLogs.isEmpty() ? NodeList.with(NodeRole.STORAGE, free) : forLogs)
+                        .stream().min(fittestFirst(gone)).map(ClusterNode::node);
         successor.ifPresent(load::add);
         return successor;
+    }
+
+    private Comparator<ClusterNode> fittestFirst(Member gone) {
+        Optional<ClusterNode> failed =
+                nodes.all().stream()
+                        .filter(node ->
+                                node.node().equals(gone.node()) && nodes.isAway(node.node()))
+                        .findFirst();
+        return Comparator.<ClusterNode, Boolean>comparing(node -> !headroom.hasRoom(node.node(), 0))
+                .thenComparing(node -> failed.filter(node::sharesRackWith).isPresent())
+                .thenComparing(node -> headroom.strain(node.node()))
+                .thenComparing(load.fewestFirst(nodes.all()));
     }
 
     private static boolean isAmong(List<Member> members, ClusterNode node) {

@@ -13,6 +13,7 @@ import dev.stator.core.wire.Message.DropReplica;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
+import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.table.TableId;
@@ -20,9 +21,11 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -59,12 +62,16 @@ final class Tenure {
     /** Replicas that nobody knows, remembered until the tables were read anew. */
     static final int MAX_STRANGERS = 10_000;
 
+    /** Names of nodes that are remembered, of former ones too. */
+    private static final int NAMES_MAX = 2 * AddNodeTask.NODES_MAX;
+
     /** What stays from one tenure to the next. */
     record Surroundings(
             Address self,
             List<ClusterNode> founders,
             KnownReports<GroupRoute> routes,
             KnownReports<GroupProgress> progress,
+            LeaderChanges leaderChanges,
             Descriptions descriptions,
             HeldAnswers answers,
             NamedKeys namedKeys,
@@ -80,7 +87,7 @@ final class Tenure {
     private final TableRecords records;
     private final MemDsFeed feed;
     private final NodeListFeed nodeFeed;
-    private Placement placement;
+    private final UsagePoll usage = new UsagePoll(this);
     private final NavigableMap<TableId, HostingWork> hosting = new TreeMap<>();
     private final NavigableMap<TableId, Work> works = new TreeMap<>();
     private final NavigableMap<TableId, Work> updates = new TreeMap<>();
@@ -90,6 +97,7 @@ final class Tenure {
     private final Relocation relocation;
     private final Journal journal = new Journal(this);
     private final SortedSet<GroupReplica> strangers = new TreeSet<>();
+    private final SequencedMap<NodeId, String> names = new LinkedHashMap<>();
     private boolean loaded;
     private boolean reloading;
     private long loadedAtNanos;
@@ -113,7 +121,6 @@ final class Tenure {
         Voice voice = new Voice(surroundings.self(), term, this::newCallId, surroundings.send());
         feed = new MemDsFeed(voice, agenda, surroundings.routes(), surroundings.founders());
         nodeFeed = new NodeListFeed(this, surroundings.founders());
-        placement = Placement.among(surroundings.founders());
         records.submit(new LoadTask(List.of()));
         records.submit(new LevelTask(this, surroundings.host()));
         prove();
@@ -170,7 +177,20 @@ final class Tenure {
     }
 
     Placement placement() {
-        return placement;
+        return Placement.among(records.nodes().nodes(), feed::isAway, headroom());
+    }
+
+    Headroom headroom() {
+        return usage.headroom();
+    }
+
+    /** Of a node, for people; also of one that has left lately. */
+    String name(NodeId node) {
+        return names.getOrDefault(node, node.toString());
+    }
+
+    void after(long nanos, Runnable action) {
+        agenda.after(nanos, action);
     }
 
     long newCallId() {
@@ -307,7 +327,10 @@ final class Tenure {
         NodeList nodes = records.nodes();
         feed.become(nodes.nodes());
         nodeFeed.become(nodes);
-        placement = Placement.among(nodes.nodes());
+        nodes.nodes().forEach(node -> names.putLast(node.node(), node.name()));
+        while (names.size() > NAMES_MAX) {
+            names.pollFirstEntry();
+        }
     }
 
     /** Reads all tables anew, for the current task. */
@@ -407,8 +430,10 @@ final class Tenure {
         }
         retention.enforce();
         rollOver.advance();
+        usage.tick();
         relocation.advance();
-        journal.tick();
+        surroundings.leaderChanges().tell(this);
+        journal.tick(relocation.takesSystemGroupFrom(surroundings.self().node()));
         long sinceLoadNanos = nowNanos() - loadedAtNanos;
         boolean due =
                 sinceLoadNanos >= Math.max(RELOAD_NANOS, records.size() * RELOAD_NANOS_PER_TABLE)
@@ -436,6 +461,8 @@ final class Tenure {
             case AdminRequest.AddNode add -> submit(new AddNodeTask(this, add, reply), reply);
             case AdminRequest.RemoveNode remove ->
                     submit(new RemoveNodeTask(this, remove, reply), reply);
+            case AdminRequest.ReplaceNode replace ->
+                    submit(new ReplaceTask(this, replace, reply), reply);
             case AdminRequest.CreateTable create ->
                     submit(new CreateTask(this, create, reply), reply);
             case AdminRequest.UpdateTable update ->
@@ -484,6 +511,10 @@ final class Tenure {
     void taken(NodeId node, TablesTaken answer) {
         feed.taken(node, answer);
         advanceAll();
+    }
+
+    void told(NodeId node, UsageTold answer) {
+        usage.told(node, answer);
     }
 
     void stopped(NodeId node) {

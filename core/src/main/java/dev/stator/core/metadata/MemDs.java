@@ -3,6 +3,7 @@ package dev.stator.core.metadata;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage;
+import dev.stator.core.wire.MetadataMessage.AskUsage;
 import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.FindPartition;
 import dev.stator.core.wire.MetadataMessage.FindTable;
@@ -17,6 +18,7 @@ import dev.stator.core.wire.MetadataMessage.TableEntry;
 import dev.stator.core.wire.MetadataMessage.TableFound;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
+import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.model.Bytes;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -114,6 +116,8 @@ public final class MemDs {
             case PushRoutes(var routes) -> routes.forEach(tables::put);
             case ReplicasHeld _,
                     ProgressTold _,
+                    AskUsage _,
+                    UsageTold _,
                     PushNodes _,
                     ContentsCounted _,
                     TablesTaken _,

@@ -6,6 +6,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
 import java.util.SequencedMap;
 
 /**
@@ -18,6 +19,7 @@ import java.util.SequencedMap;
  * @param indexLags how far each global secondary index is behind this partition, by the identity of
  *     the index; known where it leads
  * @param expired known where it leads
+ * @param missingEntries of the log, by member; known where it leads
  */
 public record ReplicaStatus(
         GroupId group,
@@ -31,4 +33,5 @@ public record ReplicaStatus(
         boolean stopped,
         boolean whole,
         SequencedMap<TableId, Propagator.Lag> indexLags,
-        ExpiredItems expired) {}
+        ExpiredItems expired,
+        SequencedMap<NodeId, Long> missingEntries) {}

@@ -776,7 +776,8 @@ public final class StorageShard {
                             replica.stopped(),
                             replica.isUsable(),
                             replica.indexes().lags(),
-                            replica.partition().expiredItems()));
+                            replica.partition().expiredItems(),
+                            group.missingEntries()));
         }
         return all;
     }

@@ -31,6 +31,7 @@ import dev.stator.core.operations.api.PutItemRequest;
 import dev.stator.core.operations.api.PutResourcePolicyRequest;
 import dev.stator.core.operations.api.QueryRequest;
 import dev.stator.core.operations.api.RemoveNodeRequest;
+import dev.stator.core.operations.api.ReplaceNodeRequest;
 import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.TagResourceRequest;
 import dev.stator.core.operations.api.TransactGetItemsRequest;
@@ -117,6 +118,7 @@ public final class Operations {
             case ListGroupsRequest list -> NodeOperations.list(list, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);
             case DrainNodeRequest drain -> NodeOperations.drain(drain, context);
+            case ReplaceNodeRequest replace -> NodeOperations.replace(replace, context);
             case RemoveNodeRequest remove -> NodeOperations.remove(remove, context);
             case ListTablesRequest list -> ListTablesOperation.start(list, context);
             case TagResourceRequest tag -> TagResourceOperation.start(tag, context);

@@ -50,6 +50,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
                     AdminRequest.AddNode _,
                     AdminRequest.DrainNode _,
                     AdminRequest.RemoveNode _,
+                    AdminRequest.ReplaceNode _,
                     AdminRequest.UpdateTable _ ->
                     false;
         };

@@ -35,6 +35,7 @@ final class AdminCodec {
     private static final int REMOVE_NODE = 14;
     private static final int LIST_GROUPS = 15;
     private static final int LIST_EVENTS = 16;
+    private static final int REPLACE_NODE = 17;
 
     private static final int CHANGE_CAPACITY = 1;
     private static final int CHANGE_DELETION_PROTECTION = 2;
@@ -63,6 +64,7 @@ final class AdminCodec {
     private static final int GROUPS = 11;
     private static final int EVENTS = 12;
     private static final int STREAM_WITH_LATER_SHARDS = 13;
+    private static final int NODES_WITH_USAGE = 14;
 
     private static final EnumCode<BillingMode> BILLING_MODES =
             EnumCode.of(List.of(BillingMode.PROVISIONED, BillingMode.PAY_PER_REQUEST));
@@ -199,6 +201,7 @@ final class AdminCodec {
             case DRAIN_NODE ->
                     new AdminRequest.DrainNode(reader.readString(), reader.readBoolean());
             case ADD_NODE -> new AdminRequest.AddNode(NodeFields.readNode(reader));
+            case REPLACE_NODE -> new AdminRequest.ReplaceNode(reader.readString());
             case REMOVE_NODE -> new AdminRequest.RemoveNode(reader.readString());
             default -> throw Fields.unknown("kind of admin request", kind);
         };
@@ -221,6 +224,10 @@ final class AdminCodec {
             case AdminRequest.AddNode(var node) -> {
                 writer.writeByte(ADD_NODE);
                 NodeFields.write(writer, node);
+            }
+            case AdminRequest.ReplaceNode(var name) -> {
+                writer.writeByte(REPLACE_NODE);
+                writer.writeString(name);
             }
             case AdminRequest.RemoveNode(var name) -> {
                 writer.writeByte(REMOVE_NODE);
@@ -383,10 +390,7 @@ final class AdminCodec {
                 Fields.writeList(writer, names, StreamFields::write);
                 writer.writeBoolean(more);
             }
-            case AdminResponse.Nodes(var nodes) -> {
-                writer.writeByte(NODES);
-                Fields.writeList(writer, nodes, NodeFields::write);
-            }
+            case AdminResponse.Nodes(var nodes) -> writeNodes(writer, nodes);
             case AdminResponse.Groups(var groups, boolean more) -> {
                 writer.writeByte(GROUPS);
                 Fields.writeList(writer, groups, NodeFields::write);
@@ -408,6 +412,16 @@ final class AdminCodec {
                 writer.writeByte(NOT_LEADER);
                 Fields.writeOptional(writer, leader, Fields::writeNode);
             }
+        }
+    }
+
+    private static void writeNodes(BinaryWriter writer, List<AdminMessage.NodeReport> nodes) {
+        if (nodes.stream().anyMatch(node -> node.usage().isPresent())) {
+            writer.writeByte(NODES_WITH_USAGE);
+            Fields.writeList(writer, nodes, NodeFields::writeWithUsage);
+        } else {
+            writer.writeByte(NODES);
+            Fields.writeList(writer, nodes, NodeFields::write);
         }
     }
 
@@ -440,6 +454,12 @@ final class AdminCodec {
                     new AdminResponse.Nodes(
                             Fields.readList(
                                     reader, NodeFields.NODE_BYTES_MIN, NodeFields::readReport));
+            case NODES_WITH_USAGE ->
+                    new AdminResponse.Nodes(
+                            Fields.readList(
+                                    reader,
+                                    NodeFields.NODE_BYTES_MIN,
+                                    NodeFields::readReportWithUsage));
             case GROUPS ->
                     new AdminResponse.Groups(
                             Fields.readList(

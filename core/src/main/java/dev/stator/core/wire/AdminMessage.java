@@ -102,6 +102,9 @@ public sealed interface AdminMessage extends Message {
         /** Takes a node without replicas out of the cluster. */
         record RemoveNode(String name) implements AboutNodes {}
 
+        /** Lets a node that is dead lose its replicas to others at once. */
+        record ReplaceNode(String name) implements AboutNodes {}
+
         /** Asks for a stream, also of a table that is no more. */
         record DescribeStream(String accountId, StreamName stream) implements AdminRequest {}
 
@@ -271,8 +274,10 @@ public sealed interface AdminMessage extends Message {
      * @param away it answers nothing
      * @param replicas that it has, or is to have
      * @param leads of so many groups
+     * @param usage empty where it has not told it lately
      */
-    record NodeReport(ClusterNode node, boolean away, int replicas, int leads) {}
+    record NodeReport(
+            ClusterNode node, boolean away, int replicas, int leads, Optional<NodeUsage> usage) {}
 
     /**
      * A group of a partition.

@@ -37,6 +37,8 @@ public final class FeatureLevel {
     /** A leader that resigns names its successors. */
     public static final int SUCCESSORS = 5;
 
+    public static final int PLACEMENT = 5;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = SNAPSHOT_FILES;
 
@@ -49,6 +51,11 @@ public final class FeatureLevel {
             new ApiError.Validation(
                     "The nodes of the cluster cannot be listed and changed before all of them run a"
                             + " version of Stator that can do it");
+
+    public static final ApiError NO_REPLACEMENT_YET =
+            new ApiError.Validation(
+                    "Nodes cannot be replaced before all nodes of the cluster run a version of Stator"
+                            + " that can: drain the node instead");
 
     private FeatureLevel() {}
 
@@ -65,6 +72,9 @@ public final class FeatureLevel {
                         chunk.span().isPresent() ? SNAPSHOT_FILES : FIRST;
                 case SnapshotMessage.SnapshotTaken _ -> FIRST;
             };
+        }
+        if (isAboutPlacement(message)) {
+            return PLACEMENT;
         }
         boolean endsShard =
                 message instanceof IndexMessage.EndShard
@@ -93,6 +103,13 @@ public final class FeatureLevel {
             return NODES_JOIN;
         }
         return isAboutMembers ? MEMBERS_CHANGE : isAboutStreams(message) ? STREAMS : FIRST;
+    }
+
+    private static boolean isAboutPlacement(Message message) {
+        return message instanceof MetadataMessage.AskUsage
+                || message instanceof MetadataMessage.UsageTold
+                || (message instanceof AdminCall(var _, var request)
+                        && request instanceof AdminRequest.ReplaceNode);
     }
 
     private static boolean isAboutStreams(Message message) {
@@ -133,6 +150,7 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(
                             new ApiError.ResourceNotFound(
                                     Messages.RESOURCE_NOT_FOUND + ": Stream not found"));
+            case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);
             default -> new AdminResponse.Failed(NO_STREAMS_YET);
         };

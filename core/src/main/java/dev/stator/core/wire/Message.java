@@ -62,6 +62,8 @@ public sealed interface Message
                     MetadataMessage.TablesTaken _,
                     MetadataMessage.PushNodes _,
                     MetadataMessage.ProgressTold _,
+                    MetadataMessage.AskUsage _,
+                    MetadataMessage.UsageTold _,
                     AdminMessage.AdminCall _ ->
                     role == Address.Role.ADMIN;
         };

@@ -28,6 +28,8 @@ final class MetadataCodec {
     private static final int CONTENTS_COUNTED = 9;
     private static final int PUSH_NODES = 10;
     private static final int PROGRESS_TOLD = 11;
+    private static final int ASK_USAGE = 12;
+    private static final int USAGE_TOLD = 13;
 
     private static final int SPOT_AT = 1;
     private static final int SPOT_BELOW = 2;
@@ -60,15 +62,7 @@ final class MetadataCodec {
                 writer.writeByte(CONTENTS_COUNTED);
                 Fields.writeList(writer, groups, MetadataCodec::write);
             }
-            case MetadataMessage.PushTables push -> {
-                writer.writeByte(PUSH_TABLES);
-                writer.writeVarint(push.callId());
-                writer.writeVarint(push.term());
-                writer.writeVarint(push.provenCallId());
-                Fields.writeList(writer, push.changed(), MetadataCodec::write);
-                Fields.writeList(writer, push.removed(), MetadataCodec::write);
-                write(writer, push.slice());
-            }
+            case MetadataMessage.PushTables push -> writePush(writer, push);
             case MetadataMessage.TablesTaken(long callId, long term, boolean ready) -> {
                 writer.writeByte(TABLES_TAKEN);
                 writer.writeVarint(callId);
@@ -78,6 +72,15 @@ final class MetadataCodec {
             case MetadataMessage.ProgressTold(var groups) -> {
                 writer.writeByte(PROGRESS_TOLD);
                 Fields.writeList(writer, groups, MetadataCodec::write);
+            }
+            case MetadataMessage.AskUsage(long callId) -> {
+                writer.writeByte(ASK_USAGE);
+                writer.writeVarint(callId);
+            }
+            case MetadataMessage.UsageTold(long callId, var usage) -> {
+                writer.writeByte(USAGE_TOLD);
+                writer.writeVarint(callId);
+                NodeFields.write(writer, usage);
             }
             case MetadataMessage.PushNodes(var nodes) -> {
                 writer.writeByte(PUSH_NODES);
@@ -110,6 +113,16 @@ final class MetadataCodec {
         }
     }
 
+    private static void writePush(BinaryWriter writer, MetadataMessage.PushTables push) {
+        writer.writeByte(PUSH_TABLES);
+        writer.writeVarint(push.callId());
+        writer.writeVarint(push.term());
+        writer.writeVarint(push.provenCallId());
+        Fields.writeList(writer, push.changed(), MetadataCodec::write);
+        Fields.writeList(writer, push.removed(), MetadataCodec::write);
+        write(writer, push.slice());
+    }
+
     static MetadataMessage read(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
@@ -137,6 +150,10 @@ final class MetadataCodec {
                     new MetadataMessage.ProgressTold(
                             Fields.readList(
                                     reader, PROGRESS_BYTES_MIN, MetadataCodec::readProgress));
+            case ASK_USAGE -> new MetadataMessage.AskUsage(reader.readVarint());
+            case USAGE_TOLD ->
+                    new MetadataMessage.UsageTold(
+                            reader.readVarint(), NodeFields.readUsage(reader));
             case PUSH_NODES -> new MetadataMessage.PushNodes(NodeFields.readNodes(reader));
             case FIND_TABLE ->
                     new MetadataMessage.FindTable(

@@ -163,6 +163,12 @@ public sealed interface MetadataMessage extends Message {
      */
     record PushNodes(NodeList nodes) implements MetadataMessage {}
 
+    /** Auto-admin asks a node how full and how busy it is. */
+    record AskUsage(long callId) implements MetadataMessage {}
+
+    /** The answer to {@link AskUsage}. */
+    record UsageTold(long callId, NodeUsage usage) implements MetadataMessage {}
+
     /** A router asks for a table by account and name. */
     record FindTable(long callId, String accountId, String tableName) implements MetadataMessage {}
 

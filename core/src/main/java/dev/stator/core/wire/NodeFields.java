@@ -6,6 +6,7 @@ import dev.stator.core.wire.AdminMessage.MemberReport;
 import dev.stator.core.wire.AdminMessage.NodeReport;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
+import java.util.Optional;
 
 /** Nodes of a cluster, within messages. */
 final class NodeFields {
@@ -26,6 +27,9 @@ final class NodeFields {
 
     private static final int ROLES_SHIFT = 1;
 
+    /** The bit above the roles: the name of a rack follows. */
+    private static final int HAS_RACK = 1 << 5;
+
     private NodeFields() {}
 
     static void write(BinaryWriter writer, ClusterNode node) {
@@ -33,7 +37,14 @@ final class NodeFields {
         writer.writeString(node.zone());
         writer.writeString(node.name());
         writer.writeString(node.rpc());
-        writer.writeByte((node.leaves() ? LEAVES : 0) | node.roles().code() << ROLES_SHIFT);
+        boolean hasRack = !node.rack().isEmpty();
+        writer.writeByte(
+                (node.leaves() ? LEAVES : 0)
+                        | node.roles().code() << ROLES_SHIFT
+                        | (hasRack ? HAS_RACK : 0));
+        if (hasRack) {
+            writer.writeString(node.rack());
+        }
     }
 
     static ClusterNode readNode(BinaryReader reader) {
@@ -45,7 +56,19 @@ final class NodeFields {
                         reader.readString(),
                         false);
         int rest = reader.readByte();
-        return node.leaving((rest & LEAVES) != 0).as(NodeRoles.ofCode(rest >> ROLES_SHIFT));
+        return node.leaving((rest & LEAVES) != 0)
+                .as(NodeRoles.ofCode((rest & ~HAS_RACK) >> ROLES_SHIFT))
+                .inRack((rest & HAS_RACK) == 0 ? "" : reader.readString());
+    }
+
+    static void write(BinaryWriter writer, NodeUsage usage) {
+        writer.writeVarint(usage.freeBytes());
+        writer.writeVarint(usage.diskBytes());
+        writer.writeVarint(usage.loadPercent());
+    }
+
+    static NodeUsage readUsage(BinaryReader reader) {
+        return new NodeUsage(reader.readVarint(), reader.readVarint(), reader.readVarint32());
     }
 
     static void write(BinaryWriter writer, NodeList nodes) {
@@ -70,7 +93,23 @@ final class NodeFields {
                 readNode(reader),
                 reader.readBoolean(),
                 reader.readVarint32(),
-                reader.readVarint32());
+                reader.readVarint32(),
+                Optional.empty());
+    }
+
+    static void writeWithUsage(BinaryWriter writer, NodeReport report) {
+        write(writer, report);
+        Fields.writeOptional(writer, report.usage(), NodeFields::write);
+    }
+
+    static NodeReport readReportWithUsage(BinaryReader reader) {
+        NodeReport report = readReport(reader);
+        return new NodeReport(
+                report.node(),
+                report.away(),
+                report.replicas(),
+                report.leads(),
+                Fields.readOptional(reader, NodeFields::readUsage));
     }
 
     static void write(BinaryWriter writer, GroupReport report) {

@@ -33,7 +33,7 @@ class NodeRemovalTest {
 
     @BeforeEach
     void aFourthNodeIsDrained() {
-        world.hosts.put(NODE_D, world.new Host(NODE_D));
+        world.start(NODE_D);
         world.lead(NODE_A);
         world.run(500);
         assertThat(world.ask(new AddNode(DELTA))).isInstanceOf(AdminResponse.NodeAdded.class);

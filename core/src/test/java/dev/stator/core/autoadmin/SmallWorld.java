@@ -16,6 +16,8 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage.DefineTable;
 import dev.stator.core.wire.IndexMessage.EndShard;
 import dev.stator.core.wire.IndexMessage.TableDefined;
+import dev.stator.core.wire.MembershipMessage.ChangeMembers;
+import dev.stator.core.wire.MembershipMessage.TellRemoved;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.DropReplica;
 import dev.stator.core.wire.Message.HostReplica;
@@ -28,6 +30,7 @@ import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
 import dev.stator.core.wire.MetadataMessage.TableFound;
+import dev.stator.core.wire.NodeUsage;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -50,6 +53,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Three nodes, each with an auto-admin, a MemDS node, and a storage node of which only the list of
@@ -81,6 +85,9 @@ final class SmallWorld {
         boolean up = true;
         long toldMillis;
 
+        /** What it answers when it is asked. */
+        NodeUsage usage = NodeUsage.NONE;
+
         Host(NodeId node) {
             this.node = node;
             admin = newAdmin();
@@ -101,6 +108,11 @@ final class SmallWorld {
                         @Override
                         public void keyNamed(TableDescriptor table) {
                             namedKeys.add(table);
+                        }
+
+                        @Override
+                        public NodeUsage usage() {
+                            return usage;
                         }
 
                         @Override
@@ -147,6 +159,12 @@ final class SmallWorld {
 
     boolean isBackfilled = true;
 
+    /** Whether leaders do what they are asked about members. */
+    boolean changesMembers = true;
+
+    /** Messages that never arrive. */
+    Predicate<Envelope> isLost = _ -> false;
+
     /** What every node says of its change log. */
     long changesKeptUntilMillis;
 
@@ -187,12 +205,17 @@ final class SmallWorld {
         this.streamPeriods = streamPeriods;
         random = new Random(seed);
         for (ClusterNode node : SampleTables.NODES) {
-            Host host = new Host(node.node());
-            hosts.put(node.node(), host);
-            every(TICK_MILLIS, () -> tick(host));
-            every(REPORT_MILLIS, () -> report(host));
+            start(node.node());
         }
         store.whenActivated = this::checkHosted;
+    }
+
+    /** One node more runs. */
+    void start(NodeId node) {
+        Host host = new Host(node);
+        hosts.put(node, host);
+        every(TICK_MILLIS, () -> tick(host));
+        every(REPORT_MILLIS, () -> report(host));
     }
 
     // ---- Time
@@ -240,7 +263,7 @@ final class SmallWorld {
 
     void transmit(Envelope envelope) {
         transmitted.add(envelope);
-        if (chance(faults.lost)) {
+        if (chance(faults.lost) || isLost.test(envelope)) {
             return;
         }
         later(envelope);
@@ -325,10 +348,29 @@ final class SmallWorld {
                 }
                 reply(envelope, new ReplicaDropped(callId, group));
             }
+            case ChangeMembers change -> changeMembers(host, change);
+            case TellRemoved _ -> {}
             case DefineTable define -> defined(host, envelope, define);
             case EndShard end -> endShard(host, envelope, end);
             case Message other -> throw new AssertionError("not expected: " + other);
         }
+    }
+
+    /** At once: there are no items to copy. */
+    private void changeMembers(Host leader, ChangeMembers change) {
+        ReplicaDescriptor before = leader.held.get(change.group());
+        GroupRoute route = leaders.get(change.group());
+        if (before == null || route == null || !changesMembers) {
+            return;
+        }
+        hosts.values().forEach(host -> host.held.remove(change.group()));
+        for (Member member : change.members()) {
+            host(member.node()).held.put(change.group(), before.withMembers(change.members()));
+        }
+        leaders.put(
+                change.group(),
+                new GroupRoute(
+                        change.group(), route.leader(), change.members(), route.ballotRound()));
     }
 
     private void defined(Host host, Envelope envelope, DefineTable define) {

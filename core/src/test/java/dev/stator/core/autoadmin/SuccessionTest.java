@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
+import dev.stator.core.wire.NodeUsage;
 import dev.stator.replication.Member;
 import dev.stator.replication.Member.Role;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +45,7 @@ class SuccessionTest {
                     new ClusterNode(LOGS, "c").as(NodeRoles.of(NodeRole.LOG)));
 
     private List<ClusterNode> nodes = NODES;
+    private final Map<NodeId, NodeUsage> usages = new HashMap<>();
     private final Set<NodeId> away = new HashSet<>();
     private final Set<NodeId> awayForLong = new HashSet<>();
     private List<Member> present = List.of(storing(A), storing(B), storing(C1));
@@ -56,6 +60,11 @@ class SuccessionTest {
                     @Override
                     public List<ClusterNode> all() {
                         return nodes;
+                    }
+
+                    @Override
+                    public boolean isAway(NodeId node) {
+                        return isAbsent(node);
                     }
 
                     @Override
@@ -74,7 +83,7 @@ class SuccessionTest {
                     }
                 };
         present =
-                new Succession(known, true, new Load())
+                new Succession(known, true, new Load(), new Headroom(usages, true))
                         .next(present)
                         .map(Succession.Step::members)
                         .orElse(present);
@@ -104,6 +113,46 @@ class SuccessionTest {
         away.add(C1);
         next();
         awayForLong.add(C1);
+        assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
+    }
+
+    @Test
+    void theStandInIsInAnotherRackWhereThatHasRoom() {
+        nodes =
+                NODES.stream()
+                        .map(node -> node.inRack(node.node().equals(C3) ? "r2" : "r1"))
+                        .toList();
+        List<Member> first = present;
+        away.add(C1);
+        usages.put(C3, new NodeUsage(50, 100, 100));
+        assertThat(next()).isEqualTo(awaiting(C1, C3));
+
+        present = first;
+        usages.put(C3, new NodeUsage(14, 100, 0));
+        assertThat(next()).isEqualTo(awaiting(C1, C2));
+    }
+
+    @Test
+    void aBusyNodeStandsInLast() {
+        away.add(C1);
+        usages.put(C2, new NodeUsage(50, 100, Headroom.BUSY_PERCENT));
+        assertThat(next()).isEqualTo(awaiting(C1, C3));
+    }
+
+    @Test
+    void theItemsGoElsewhereWhereTheStandInIsNearlyFull() {
+        away.add(C1);
+        next();
+        awayForLong.add(C1);
+        usages.put(C2, new NodeUsage(14, 100, 0));
+        assertThat(next()).containsExactly(storing(A), storing(B), storing(C3));
+    }
+
+    /** Else its groups would have two members until it is their turn to be copied. */
+    @Test
+    void aDeadNodeThatIsGivenUpAtOnceHasAStandInFirst() {
+        awayForLong.add(C1);
+        assertThat(next()).isEqualTo(awaiting(C1, C2));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
     }
 

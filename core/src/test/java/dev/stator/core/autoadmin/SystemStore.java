@@ -170,7 +170,8 @@ final class SystemStore {
             TableRecord old = SystemItems.decodeTable(before);
             assertThat(record.id()).isEqualTo(old.id());
             for (PartitionDescriptor partition : record.table().allPartitions()) {
-                if (!old.table().allPartitions().contains(partition)) {
+                if (old.table().allPartitions().stream()
+                        .noneMatch(known -> known.groupId() == partition.groupId())) {
                     GroupId group = new GroupId(partition.groupId());
                     assertThat(everGiven.add(group)).as("given twice: %s", group).isTrue();
                 }

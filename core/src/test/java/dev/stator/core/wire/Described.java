@@ -76,8 +76,8 @@ final class Described {
             }
             try {
                 component.getAccessor().setAccessible(true);
-                if (NodeRoles.ALL.equals(component.getAccessor().invoke(record))) {
-                    continue; // As where nothing was said of roles yet.
+                if (isUnsaid(component.getName(), component.getAccessor().invoke(record))) {
+                    continue;
                 }
                 text.append(text.charAt(text.length() - 1) == '(' ? "" : ", ")
                         .append(component.getName())
@@ -88,6 +88,13 @@ final class Described {
             }
         }
         return text.append(")").toString();
+    }
+
+    /** Whether a part of a node is as it was before messages had that part. */
+    private static boolean isUnsaid(String name, @Nullable Object value) {
+        return NodeRoles.ALL.equals(value)
+                || (name.equals("rack") && "".equals(value))
+                || (name.equals("usage") && Optional.empty().equals(value));
     }
 
     /** With the enclosing interface, such as {@code PartitionResponse.Got}. */

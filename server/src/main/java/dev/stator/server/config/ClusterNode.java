@@ -11,12 +11,19 @@ import java.nio.file.Path;
  * @param rpc where the other nodes reach it, and where it listens for them
  * @param http where it answers clients if it is a router, and else probes only
  * @param dataDir on its own host
+ * @param rack within its zone; empty where none is declared
  */
 public record ClusterNode(
-        String name, String zone, Endpoint rpc, Endpoint http, Path dataDir, NodeRoles roles) {
-    /** One with all roles. */
+        String name,
+        String zone,
+        Endpoint rpc,
+        Endpoint http,
+        Path dataDir,
+        NodeRoles roles,
+        String rack) {
+    /** One with all roles, in no rack. */
     public ClusterNode(String name, String zone, Endpoint rpc, Endpoint http, Path dataDir) {
-        this(name, zone, rpc, http, dataDir, NodeRoles.ALL);
+        this(name, zone, rpc, http, dataDir, NodeRoles.ALL, "");
     }
 
     /** The same as the flags of its process want it. */
@@ -27,6 +34,7 @@ public record ClusterNode(
                 rpc,
                 http,
                 flags.dataDir().orElse(dataDir),
-                flags.roles().orElse(roles));
+                flags.roles().orElse(roles),
+                rack);
     }
 }

@@ -204,7 +204,8 @@ public final class ConfigFile {
                         section.requiredParsed("rpc", Endpoint::parse),
                         section.requiredParsed("http", Endpoint::parse),
                         section.requiredParsed("dataDir", this::path),
-                        section.parsedWords("roles", NodeFlags::roles).orElse(NodeRoles.ALL));
+                        section.parsedWords("roles", NodeFlags::roles).orElse(NodeRoles.ALL),
+                        section.parsed("rack", ConfigFile::name).orElse(""));
         section.refuseOtherKeys();
         if (node.rpc().port() == 0) {
             throw section.refuse(

@@ -4,12 +4,14 @@ import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.NodesResponse;
 import dev.stator.core.operations.api.RemoveNodeRequest;
+import dev.stator.core.operations.api.ReplaceNodeRequest;
+import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** ListNodes, DrainNode and RemoveNode. */
+/** ListNodes, DrainNode, RemoveNode and ReplaceNode. */
 final class NodesCodec {
     private static final int NAME_LENGTH_MAX = 100;
 
@@ -41,6 +43,14 @@ final class NodesCodec {
     }
 
     static RemoveNodeRequest readRemove(RequestReader in) {
+        return new RemoveNodeRequest(readName(in));
+    }
+
+    static ReplaceNodeRequest readReplace(RequestReader in) {
+        return new ReplaceNodeRequest(readName(in));
+    }
+
+    private static String readName(RequestReader in) {
         @Nullable String name = null;
         in.beginRequest();
         String member;
@@ -52,7 +62,7 @@ final class NodesCodec {
             }
         }
         in.endRequest();
-        return new RemoveNodeRequest(checked(name));
+        return checked(name);
     }
 
     private static String checked(@Nullable String name) {
@@ -76,8 +86,20 @@ final class NodesCodec {
             out.writeArrayPropertyStart("Roles");
             node.roles().forEach(out::writeString);
             out.writeEndArray();
+            if (!node.rack().isEmpty()) {
+                out.writeStringProperty("Rack", node.rack());
+            }
+            node.usage().ifPresent(usage -> write(usage, out));
             out.writeEndObject();
         }
         out.writeEndArray();
+    }
+
+    private static void write(NodeUsage usage, JsonGenerator out) {
+        if (usage.diskBytes() > 0) {
+            out.writeNumberProperty("FreeBytes", usage.freeBytes());
+            out.writeNumberProperty("DiskBytes", usage.diskBytes());
+        }
+        out.writeNumberProperty("LoadPercent", usage.loadPercent());
     }
 }

@@ -74,6 +74,11 @@ final class OperationCodecs {
                 GroupsCodec::write);
         add(Operation.DRAIN_NODE, NodesCodec::readDrain, NodesResponse.class, NodesCodec::write);
         add(Operation.REMOVE_NODE, NodesCodec::readRemove, NodesResponse.class, NodesCodec::write);
+        add(
+                Operation.REPLACE_NODE,
+                NodesCodec::readReplace,
+                NodesResponse.class,
+                NodesCodec::write);
         addWriter(UnbuiltResponse.class, UnbuiltCodec::write);
         for (Operation operation : Operation.values()) {
             if (!operation.isBuilt()) {

@@ -73,7 +73,7 @@ final class ClusterJoin {
         take(answer.get());
     }
 
-    /** This node, as others are to know it. */
+    /** This node, as others are to know it; its rack follows where the feature level allows. */
     static ClusterNode self(NodeConfig config, NodeFiles files) {
         return new ClusterNode(
                 files.nodeId(),

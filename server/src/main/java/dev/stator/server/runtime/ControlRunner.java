@@ -4,7 +4,9 @@ import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
@@ -28,9 +30,13 @@ final class ControlRunner implements EventLoop.Owner {
     private final EventLoop loop;
     private final MemDs memDs;
     private final AutoAdmin admin;
+    private final UsageGauge usage;
+    private final GroupChanges changes;
 
-    ControlRunner(NodeRuntime.Plan plan, Transport transport, EventLoop loop) {
+    ControlRunner(NodeRuntime.Plan plan, Transport transport, EventLoop loop, UsageGauge usage) {
         this.loop = loop;
+        this.usage = usage;
+        this.changes = new GroupChanges(plan.founders());
         this.memDs =
                 new MemDs(
                         Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
@@ -41,10 +47,21 @@ final class ControlRunner implements EventLoop.Owner {
                         AutoAdmin.Periods.of(plan.caches().routerCacheNanos())
                                 .withStreams(StreamProperties.periods()),
                         transport::send,
-                        new Host(plan.news()));
+                        new Host(plan.news(), usage, changes));
     }
 
-    private record Host(ClusterNews news) implements AutoAdmin.Host {
+    private record Host(ClusterNews news, UsageGauge gauge, GroupChanges changes)
+            implements AutoAdmin.Host {
+        @Override
+        public NodeUsage usage() {
+            return gauge.look();
+        }
+
+        @Override
+        public void groupChanged(GroupRoute before, GroupRoute after) {
+            changes.changed(before, after);
+        }
+
         @Override
         public void keyNamed(TableDescriptor table) {
             ControlRunner.keyNamed(table);
@@ -85,6 +102,14 @@ final class ControlRunner implements EventLoop.Owner {
 
     void close() {
         loop.close();
+    }
+
+    NodeUsage usage() {
+        return usage.look();
+    }
+
+    GroupChanges changes() {
+        return changes;
     }
 
     /** All tables that MemDS knows, told between other tasks. */

@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,11 @@ public final class EventLoop implements AutoCloseable {
 
     private long nowNanos;
     private long nextTick;
+
+    /** Written by the loop's thread only. */
+    private final AtomicLong busyNanos = new AtomicLong();
+
+    private long batchBeganNanos;
 
     /**
      * @param thread may run other loops besides
@@ -143,6 +149,11 @@ public final class EventLoop implements AutoCloseable {
         return nowNanos;
     }
 
+    /** For how long its batches of tasks have run, all together. By any thread. */
+    long busyNanos() {
+        return busyNanos.getOpaque();
+    }
+
     public boolean inLoop() {
         return thread.isCurrent();
     }
@@ -168,6 +179,9 @@ public final class EventLoop implements AutoCloseable {
                 current.afterBatch(nowNanos);
             }
             nowNanos = clock.getAsLong();
+            if (done > 0) {
+                busyNanos.setOpaque(busyNanos.getPlain() + nowNanos - batchBeganNanos);
+            }
             if (nowNanos - nextTick >= 0) {
                 current.onTick(nowNanos);
                 current.afterBatch(nowNanos);
@@ -201,18 +215,21 @@ public final class EventLoop implements AutoCloseable {
 
     private int runBatch() {
         int done = 0;
-        long endNanos = 0;
+
         Runnable task = nextTask();
         while (task != null) {
             // Later than what the task tells of: a lease that was granted or is checked at this
             // time is never believed to be longer than it is, however long the tasks before took.
             nowNanos = clock.getAsLong();
             if (done == 0) {
-                endNanos = nowNanos + BATCH_NANOS_MAX;
+                batchBeganNanos = nowNanos;
             }
             task.run();
             done++;
-            task = done < BATCH_MAX && nowNanos - endNanos < 0 ? nextTask() : null;
+            task =
+                    done < BATCH_MAX && nowNanos - batchBeganNanos < BATCH_NANOS_MAX
+                            ? nextTask()
+                            : null;
         }
         return done;
     }

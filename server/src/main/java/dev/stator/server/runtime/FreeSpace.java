@@ -39,6 +39,7 @@ final class FreeSpace {
     private final String name;
     private final Gauge gauge;
     private volatile long lookedAtNanos;
+    private volatile DiskSpace last = new DiskSpace(0, 0);
     private volatile boolean low;
     private volatile boolean lowToFlush;
 
@@ -64,6 +65,12 @@ final class FreeSpace {
         return !lowToFlush;
     }
 
+    /** All zero as long as the system has not told it. */
+    DiskSpace space() {
+        lookNowAndThen();
+        return last;
+    }
+
     private void lookNowAndThen() {
         long now = System.nanoTime();
         if (now - lookedAtNanos >= LOOK_EVERY_NANOS) {
@@ -80,6 +87,7 @@ final class FreeSpace {
             LOG.warn("{}: how much room there is cannot be told: {}", name, e.toString());
             return;
         }
+        last = space;
         long reserveBytes = Math.min(RESERVE_BYTES, space.totalBytes() / RESERVED_PART);
         lowToFlush = space.freeBytes() < reserveBytes / FLUSHING_PART;
         boolean isLow = space.freeBytes() < reserveBytes;

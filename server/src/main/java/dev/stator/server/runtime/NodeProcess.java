@@ -138,7 +138,7 @@ final class NodeProcess implements RunningServer {
         nodes.follow(present -> know(present, self, addresses));
         rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
         runtime.start();
-        ClusterNode place = ClusterJoin.self(config, files);
+        ClusterNode place = ClusterJoin.self(config, files).inRack(config.self().rack());
         OwnEntry announced = new OwnEntry(place, nodes, levels::inForce, controlPlane);
         parts.push(announced.startIn(group.next()));
         ClientListener server =

@@ -186,8 +186,10 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.transport = transport;
         this.onFailure = onFailure;
         long incarnation = files.runs().incarnation();
+        List<EventLoop> loops = new ArrayList<>();
         for (int i = 0; i < plan.shards(); i++) {
             EventLoop loop = new EventLoop(threads.apply("shard-" + i), this::fail);
+            loops.add(loop);
             shards.add(
                     new ShardRunner(
                             this,
@@ -228,7 +230,10 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.copiers = threads(COPIERS, "-copy-");
         this.control =
                 new ControlRunner(
-                        plan, transport, new EventLoop(threads.apply("control"), this::fail));
+                        plan,
+                        transport,
+                        new EventLoop(threads.apply("control"), this::fail),
+                        UsageGauge.of(freeSpace, loops));
     }
 
     private ExecutorService threads(int count, String kind) {
@@ -417,7 +422,9 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                             replicas,
                             tables.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
                             changes.status(),
-                            shards.stream().mapToLong(ShardRunner::snapshotBytes).sum()));
+                            shards.stream().mapToLong(ShardRunner::snapshotBytes).sum(),
+                            new MemberMetrics.Node(
+                                    plan.self(), control.usage(), control.changes())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
@@ -465,6 +472,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     /** The cluster has these nodes from now on; from any thread. */
     void know(NodeList nodes) {
         shards.forEach(shard -> shard.know(nodes.nodes()));
+        control.changes().know(nodes);
     }
 
     /** Another node of this process, to which auto-admin speaks, does not run. */

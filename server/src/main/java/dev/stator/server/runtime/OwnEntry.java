@@ -14,7 +14,7 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sees to it that the cluster knows where this node is reached, and which roles it has. */
+/** Sees to it that the cluster knows where this node is reached, its roles and its rack. */
 record OwnEntry(
         ClusterNode place,
         KnownNodes nodes,
@@ -32,13 +32,15 @@ record OwnEntry(
     }
 
     private void look() {
+        int level = featureLevel.getAsInt();
+        ClusterNode wanted = level >= FeatureLevel.PLACEMENT ? place : place.inRack("");
         boolean isOutdated =
                 nodes.present()
                         .find(place.node())
-                        .filter(known -> !known.leaving(false).equals(place))
+                        .filter(known -> !known.leaving(false).equals(wanted))
                         .isPresent();
-        if (isOutdated && featureLevel.getAsInt() >= FeatureLevel.NODES_JOIN) {
-            controlPlane.accept(new AdminRequest.AddNode(place), OwnEntry::answered);
+        if (isOutdated && level >= FeatureLevel.NODES_JOIN) {
+            controlPlane.accept(new AdminRequest.AddNode(wanted), OwnEntry::answered);
         }
     }
 

@@ -78,7 +78,8 @@ final class ProcessMetrics {
             List<ReplicaStatus> replicas,
             List<TableDescriptor> tables,
             ChangeLogStatus changes,
-            long snapshotBytes) {}
+            long snapshotBytes,
+            MemberMetrics.Node member) {}
 
     private MetricSnapshots gather() {
         List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
@@ -94,6 +95,7 @@ final class ProcessMetrics {
         addChangeLogs(all, told);
         addIndexes(all, told);
         ExpiryMetrics.addTo(all, told);
+        MemberMetrics.addTo(all, told);
         others.accept(all);
         JvmMetrics.addTo(all);
         return all.build();
@@ -289,11 +291,11 @@ final class ProcessMetrics {
         return gauge.build();
     }
 
-    private static GaugeSnapshot.Builder gauge(String name, String help) {
+    static GaugeSnapshot.Builder gauge(String name, String help) {
         return GaugeSnapshot.builder().name(name).help(help);
     }
 
-    private static GaugeDataPointSnapshot point(double value, Labels labels) {
+    static GaugeDataPointSnapshot point(double value, Labels labels) {
         return GaugeDataPointSnapshot.builder().value(value).labels(labels).build();
     }
 }

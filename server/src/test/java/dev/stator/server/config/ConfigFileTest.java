@@ -326,6 +326,7 @@ class ConfigFileTest {
                 "127.0.0.2:7400        | 127.0.0.2:65536| 7: nodes[1].rpc: port 65536 is not between 0 and 65535",
                 "name: beta,           | ~name: beta, roles: [router, memd],~ | 7: nodes[1].roles: 'memd' is not one of router, memds, storage, log",
                 "name: beta,           | ~name: beta, roles: '',~ | 7: nodes[1].roles: has no value",
+                "name: beta,           | ~name: beta, rack: Top_1,~ | 7: nodes[1].rack: 'Top_1' is not a name of 1 to 40 characters a-z, 0-9 and - inside",
                 "name: beta,           | ~name: beta, roles: [],~ | 7: nodes[1].roles: is empty",
                 "name: beta,           | ~name: beta, roles: [[log]],~ | 7: nodes[1].roles: expected a list of single values",
                 "credentials:          | port: 1        | 9: port: is for 'stator start'; 'stator node' reads it from the node's entry in nodes",

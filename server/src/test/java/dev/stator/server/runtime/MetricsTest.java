@@ -62,6 +62,14 @@ class MetricsTest {
                             "stator_request_duration_seconds_count{operation=\"CreateTable\",outcome=\"refused\"}"
                                     + " 1\n")
                     .contains("stator_replicas{node=\"node-a\"}")
+                    .contains(
+                            "stator_node_place{member=\"a\",node=\"node-a\",rack=\"\",zone=\"a\"} 1.0")
+                    .contains("stator_replica_lag_entries{member=\"b\",node=\"node-a\"}")
+                    .contains(
+                            "stator_group_changes_total{change=\"log_replica_added\",node=\"node-a\"} 0.0")
+                    .contains("stator_log_replicas{node=\"node-a\"} 0.0")
+                    .contains("stator_node_load{node=\"node-a\"}")
+                    .doesNotContain("stator_disk_free_bytes{")
                     .contains("stator_change_log_bytes{node=\"node-a\"}")
                     .contains("stator_change_log_files{node=\"node-a\"}")
                     .contains("stator_change_log_age_seconds{node=\"node-a\"}")

@@ -5,7 +5,9 @@ import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
+import java.util.List;
 
 /** A node's auto-admin. */
 final class AdminProcess {
@@ -15,6 +17,18 @@ final class AdminProcess {
     private static final long REPLACE_AFTER_NANOS = 8_000_000_000L;
 
     private static final long STAND_IN_AFTER_NANOS = 1_000_000_000L;
+
+    private static final NodeUsage AT_EASE = new NodeUsage(500L << 30, 1000L << 30, 20);
+    private static final List<NodeUsage> USAGES =
+            List.of(
+                    AT_EASE,
+                    AT_EASE,
+                    AT_EASE,
+                    AT_EASE,
+                    AT_EASE,
+                    new NodeUsage(500L << 30, 1000L << 30, 90),
+                    new NodeUsage(120L << 30, 1000L << 30, 20),
+                    new NodeUsage(50L << 30, 1000L << 30, 20));
 
     private final NodeProcess process;
     private final AutoAdmin admin;
@@ -45,6 +59,12 @@ final class AdminProcess {
     private final class Host implements AutoAdmin.Host {
         @Override
         public void keyNamed(TableDescriptor table) {}
+
+        /** Some machines are full, nearly full or busy, by their identities. */
+        @Override
+        public NodeUsage usage() {
+            return USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
+        }
 
         /** By another thread of the node, and so after a while. */
         @Override

@@ -62,7 +62,8 @@ final class OperatorClient {
 
     private void drain() {
         List<SimulatedNode> nodes = workload.cluster().nodes();
-        String name = nodes.get(random.nextInt(nodes.size())).name();
+        SimulatedNode node = nodes.get(random.nextInt(nodes.size()));
+        String name = node.name();
         boolean leaves = !drained.contains(name);
         if (!leaves) {
             drained.remove(name);
@@ -72,7 +73,9 @@ final class OperatorClient {
             return;
         }
         ask(
-                new AdminRequest.DrainNode(name, leaves),
+                leaves && !node.isUp()
+                        ? new AdminRequest.ReplaceNode(name)
+                        : new AdminRequest.DrainNode(name, leaves),
                 _ -> workload.cluster().simulation().happened(RareEvent.NODE_DRAINED));
     }
 

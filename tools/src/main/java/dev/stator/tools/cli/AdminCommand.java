@@ -38,6 +38,7 @@ final class AdminCommand {
                         .addSubcommand("events", new Events().commandLine())
                         .addSubcommand("drain", new Drain("drain", true).commandLine())
                         .addSubcommand("undrain", new Drain("undrain", false).commandLine())
+                        .addSubcommand("replace", new Replace().commandLine())
                         .addSubcommand("remove", new Remove().commandLine());
         spec.usageMessage()
                 .header("Shows the nodes and groups of a cluster, and changes its nodes.", "")
@@ -168,7 +169,7 @@ final class AdminCommand {
 
     private final class Nodes extends Question {
         Nodes() {
-            super("nodes", "Lists the nodes of the cluster, and how much each has to do.");
+            super("nodes", "Lists the nodes of the cluster, and how full and how busy each is.");
         }
 
         @Override
@@ -198,6 +199,11 @@ final class AdminCommand {
             spec().addPositional(node);
         }
 
+        @Override
+        String body() {
+            return "{\"NodeName\":%s}".formatted(nodeName());
+        }
+
         /** The name as JSON. */
         final String nodeName() {
             return quoted(node.getValue());
@@ -213,10 +219,16 @@ final class AdminCommand {
         String operation() {
             return "RemoveNode";
         }
+    }
+
+    private final class Replace extends NodeQuestion {
+        Replace() {
+            super("replace", "Gives the replicas of a dead node to others at once.");
+        }
 
         @Override
-        String body() {
-            return "{\"NodeName\":%s}".formatted(nodeName());
+        String operation() {
+            return "ReplaceNode";
         }
     }
 

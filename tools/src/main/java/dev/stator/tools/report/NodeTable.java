@@ -12,7 +12,8 @@ import tools.jackson.core.json.JsonFactory;
 
 /** The answer of ListNodes, for people to read. */
 public final class NodeTable {
-    private static final String ROW = "%-20s %-8s %-9s %9s %7s  %s%n";
+    private static final String ROW = "%-20s %-8s %-9s %9s %7s  %-8s %17s %5s  %s%n";
+    private static final long GIB = 1L << 30;
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private NodeTable() {}
@@ -23,7 +24,16 @@ public final class NodeTable {
     public static String of(String json) {
         StringBuilder table =
                 new StringBuilder(
-                        ROW.formatted("node", "zone", "state", "replicas", "leads", "roles"));
+                        ROW.formatted(
+                                "node",
+                                "zone",
+                                "state",
+                                "replicas",
+                                "leads",
+                                "rack",
+                                "free",
+                                "load",
+                                "roles"));
         for (Map<String, String> node : nodes(json)) {
             table.append(
                     ROW.formatted(
@@ -32,9 +42,24 @@ public final class NodeTable {
                             String.valueOf(node.get("State")).toLowerCase(Locale.ROOT),
                             node.get("Replicas"),
                             node.get("Leads"),
+                            node.getOrDefault("Rack", "-"),
+                            free(node),
+                            node.containsKey("LoadPercent") ? node.get("LoadPercent") + "%" : "-",
                             node.getOrDefault("Roles", "")));
         }
         return table.toString().stripTrailing();
+    }
+
+    private static String free(Map<String, String> node) {
+        double freeBytes = Double.parseDouble(node.getOrDefault("FreeBytes", "0"));
+        double diskBytes = Double.parseDouble(node.getOrDefault("DiskBytes", "0"));
+        return diskBytes == 0
+                ? "-"
+                : String.format(
+                        Locale.ROOT,
+                        "%.1f GiB (%d%%)",
+                        freeBytes / GIB,
+                        (int) (100 * freeBytes / diskBytes));
     }
 
     /** The objects of a list, each without objects that are nested; texts of a list with commas. */

@@ -36,6 +36,7 @@ public sealed interface ApiRequest
                 ListEventsRequest,
                 DrainNodeRequest,
                 RemoveNodeRequest,
+                ReplaceNodeRequest,
                 ListTablesRequest,
                 ListTagsOfResourceRequest,
                 PutItemRequest,

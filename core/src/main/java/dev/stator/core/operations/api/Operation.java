@@ -46,6 +46,7 @@ public enum Operation {
     LIST_EVENTS("ListEvents"),
     DRAIN_NODE("DrainNode"),
     REMOVE_NODE("RemoveNode"),
+    REPLACE_NODE("ReplaceNode"),
 
     CREATE_BACKUP("CreateBackup", State.UNBUILT),
     DESCRIBE_BACKUP("DescribeBackup", State.UNBUILT),
@@ -121,7 +122,8 @@ public enum Operation {
     /** Whether it is for operators of the cluster only, and unknown to the service. */
     public boolean isForOperators() {
         return switch (this) {
-            case LIST_NODES, LIST_GROUPS, LIST_EVENTS, DRAIN_NODE, REMOVE_NODE -> true;
+            case LIST_NODES, LIST_GROUPS, LIST_EVENTS, DRAIN_NODE, REMOVE_NODE, REPLACE_NODE ->
+                    true;
             default -> false;
         };
     }

@@ -6,6 +6,7 @@ import dev.stator.core.operations.api.GroupsResponse;
 import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.NodesResponse;
 import dev.stator.core.operations.api.RemoveNodeRequest;
+import dev.stator.core.operations.api.ReplaceNodeRequest;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -61,6 +62,10 @@ public final class NodeOperations {
         ask(new AdminRequest.RemoveNode(request.nodeName()), context);
     }
 
+    public static void replace(ReplaceNodeRequest request, OperationContext context) {
+        ask(new AdminRequest.ReplaceNode(request.nodeName()), context);
+    }
+
     private static void ask(AdminRequest request, OperationContext context) {
         context.callAdmin(
                 request,
@@ -91,6 +96,8 @@ public final class NodeOperations {
                 state,
                 report.replicas(),
                 report.leads(),
-                report.node().roles().roles().stream().map(NodeRole::word).toList());
+                report.node().roles().roles().stream().map(NodeRole::word).toList(),
+                report.node().rack(),
+                report.usage());
     }
 }

@@ -1,0 +1,69 @@
+package dev.stator.core.autoadmin;
+
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.List;
+
+/**
+ * The groups that have got other leaders in the last seconds. Every auto-admin gathers them, so
+ * that the one that leads next can tell of those that came with the end of its predecessor.
+ */
+final class LeaderChanges {
+    private final GatheredGroups<Change> changes = new GatheredGroups<>();
+
+    /** What the new leader's report tells of the cause. */
+    private enum Sign {
+        LEFT_THE_GROUP,
+        FIRST_MEMBER_LEADS,
+        NONE
+    }
+
+    private record Change(NodeId from, NodeId to, Sign sign) {}
+
+    void note(GroupRoute before, GroupRoute after, long nowNanos) {
+        if (!before.leader().equals(after.leader())) {
+            Change change =
+                    new Change(before.leader(), after.leader(), sign(before.leader(), after));
+            changes.add(change, after.group(), nowNanos);
+        }
+    }
+
+    private static Sign sign(NodeId from, GroupRoute after) {
+        List<NodeId> members = after.members().stream().map(Member::node).toList();
+        if (!members.contains(from)) {
+            return Sign.LEFT_THE_GROUP;
+        }
+        return members.indexOf(after.leader()) == 0 ? Sign.FIRST_MEMBER_LEADS : Sign.NONE;
+    }
+
+    /** Writes those into the journal that are gathered. */
+    void tell(Tenure tenure) {
+        for (GatheredGroups.Gathered<Change> due : changes.takeDue(tenure.nowNanos())) {
+            Change change = due.cause();
+            String text =
+                    "node '%s' leads in place of node '%s', %s"
+                            .formatted(
+                                    tenure.name(change.to()),
+                                    tenure.name(change.from()),
+                                    reason(change, tenure));
+            tenure.journal().note(due.groups(), text, due.sinceNanos());
+        }
+    }
+
+    /** Another auto-admin tells of them. */
+    void forget(long nowNanos) {
+        changes.takeDue(nowNanos);
+    }
+
+    private static String reason(Change change, Tenure tenure) {
+        if (tenure.feed().isAway(change.from())) {
+            return "which is away";
+        }
+        return switch (change.sign()) {
+            case LEFT_THE_GROUP -> "whose replica has moved";
+            case FIRST_MEMBER_LEADS -> "as the first member";
+            case NONE -> "which has handed over or lost its lease";
+        };
+    }
+}

@@ -1,0 +1,85 @@
+package dev.stator.core.autoadmin;
+
+import dev.stator.core.wire.AdminMessage.AdminRequest.ReplaceNode;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.model.error.ApiError;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Gives up a node that is dead without waiting for it: it is drained. Of a node that seems to be
+ * there the task waits until it answers again or counts as away, since it may have died a moment
+ * ago.
+ */
+final class ReplaceTask extends NodesTask {
+    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final String name;
+    private final long askedNanos;
+
+    ReplaceTask(Tenure tenure, ReplaceNode request, Consumer<AdminResponse> reply) {
+        super(tenure, reply);
+        this.name = request.name();
+        this.askedNanos = tenure.nowNanos();
+    }
+
+    @Override
+    public void start() {
+        NodeList before = records().nodes();
+        Optional<ClusterNode> named = before.named(name);
+        if (records().level() < FeatureLevel.PLACEMENT) {
+            fail(FeatureLevel.NO_REPLACEMENT_YET);
+        } else if (named.isEmpty()) {
+            fail(AdminErrors.noSuchNode(name));
+        } else if (!named.get().roles().hostReplicas()) {
+            refuse(
+                    "Node '%s' has no replicas that others could take: remove it instead"
+                            .formatted(name));
+        } else if (isAway(named.get())) {
+            replace(before, named.get());
+        } else if (tenure().feed().hasAnsweredAfter(named.get().node(), askedNanos)) {
+            refuse("Node '%s' is alive: drain it instead, or stop it first".formatted(name));
+        } else {
+            tenure().after(LOOK_AGAIN_NANOS, this::start);
+        }
+    }
+
+    private void replace(NodeList before, ClusterNode dead) {
+        if (dead.has(NodeRole.STORAGE) && !hasSuccessor(dead, before)) {
+            refuse(
+                    "No node can take the replicas of node '%s': start one with the role storage in zone %s first, with --join"
+                            .formatted(name, dead.zone()));
+        } else if (dead.leaves()) {
+            endUnchanged();
+        } else {
+            write(
+                    before,
+                    before.with(dead.leaving(true)),
+                    "node '%s' is dead, and is replaced at an operator's request".formatted(name));
+        }
+    }
+
+    /** Whether nodes that stay are in enough zones; in its own zone one has to be there now. */
+    private boolean hasSuccessor(ClusterNode dead, NodeList nodes) {
+        return NodeList.with(NodeRole.STORAGE, nodes.nodes()).stream()
+                        .filter(node -> !node.leaves())
+                        .filter(node -> !node.zone().equals(dead.zone()) || !isAway(node))
+                        .map(ClusterNode::zone)
+                        .distinct()
+                        .count()
+                >= Placement.REPLICAS;
+    }
+
+    private boolean isAway(ClusterNode node) {
+        return tenure().feed().isAway(node.node());
+    }
+
+    private void refuse(String reason) {
+        fail(new ApiError.Validation(reason));
+    }
+}

@@ -1,0 +1,75 @@
+package dev.stator.core.autoadmin;
+
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.MetadataMessage.AskUsage;
+import dev.stator.core.wire.MetadataMessage.UsageTold;
+import dev.stator.core.wire.NodeUsage;
+import dev.stator.replication.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the nodes that host replicas how full and how busy they are, every second. An answer is as
+ * old as its question, and an old one counts as none.
+ */
+final class UsagePoll {
+    static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Tenure tenure;
+
+    /** The questions that are fresh, by their call identifiers. */
+    private final NavigableMap<Long, Round> rounds = new TreeMap<>();
+
+    private record Round(long askedNanos, Map<NodeId, NodeUsage> answers) {}
+
+    UsagePoll(Tenure tenure) {
+        this.tenure = tenure;
+    }
+
+    void tick() {
+        rounds.values().removeIf(round -> ageNanos(round) >= FRESH_NANOS);
+        boolean isDue =
+                rounds.isEmpty() || ageNanos(rounds.lastEntry().getValue()) >= ASK_EVERY_NANOS;
+        if (isDue && isKnownToNodes()) {
+            long callId = tenure.newCallId();
+            rounds.put(callId, new Round(tenure.nowNanos(), new HashMap<>()));
+            for (ClusterNode node : tenure.records().nodes().nodes()) {
+                if (node.roles().hostReplicas()) {
+                    tenure.send(Address.admin(node.node()), new AskUsage(callId));
+                }
+            }
+        }
+    }
+
+    void told(NodeId node, UsageTold answer) {
+        Round round = rounds.get(answer.callId());
+        if (round != null) {
+            round.answers().put(node, answer.usage());
+        }
+    }
+
+    /** The latest answer of each node. */
+    Headroom headroom() {
+        Map<NodeId, NodeUsage> latest = new HashMap<>();
+        for (Round round : rounds.values()) {
+            if (ageNanos(round) < FRESH_NANOS) {
+                latest.putAll(round.answers());
+            }
+        }
+        return isKnownToNodes() ? new Headroom(latest, true) : Headroom.UNASKED;
+    }
+
+    private boolean isKnownToNodes() {
+        return tenure.records().level() >= FeatureLevel.PLACEMENT;
+    }
+
+    private long ageNanos(Round round) {
+        return tenure.nowNanos() - round.askedNanos();
+    }
+}

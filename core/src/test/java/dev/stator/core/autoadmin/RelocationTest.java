@@ -1,0 +1,298 @@
+package dev.stator.core.autoadmin;
+
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.NODE_C;
+import static dev.stator.core.metadata.SampleTables.route;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest.AddNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminMessage.AdminRequest.DrainNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.ListEvents;
+import dev.stator.core.wire.AdminMessage.AdminRequest.ListNodes;
+import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.ReplaceNode;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminMessage.ClusterEvent;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.MembershipMessage.ChangeMembers;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MetadataMessage.AskUsage;
+import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.MetadataMessage.UsageTold;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.NodeRoles;
+import dev.stator.core.wire.NodeUsage;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Replicas move between the two nodes of zone a; the auto-admin of zone b leads. */
+class RelocationTest {
+    private static final NodeId NODE_D = new NodeId(0xD, 4);
+    private static final ClusterNode DELTA = new ClusterNode(NODE_D, "a", "delta", "", false);
+    private static final String ALPHA = NODE_A.toString();
+    private static final int GROUPS = 12;
+
+    private final SmallWorld world = new SmallWorld(1);
+
+    private void begin() {
+        world.lead(NODE_B);
+        world.run(500);
+        for (int i = 0; i < GROUPS / 3; i++) {
+            world.ask(new CreateTable(wanted("table-" + i)));
+        }
+        assertThat(replicasOn(NODE_A)).isEqualTo(GROUPS);
+        world.start(NODE_D);
+    }
+
+    private void join() {
+        assertThat(world.ask(new AddNode(DELTA))).isInstanceOf(AdminResponse.NodeAdded.class);
+    }
+
+    private int replicasOn(NodeId node) {
+        return world.host(node).held.size();
+    }
+
+    private void setFreePercent(NodeId node, int percent) {
+        world.host(node).usage = new NodeUsage(percent, 100, 0);
+    }
+
+    private List<Message> sent(Class<? extends Message> kind) {
+        return world.transmitted.stream().map(Envelope::message).filter(kind::isInstance).toList();
+    }
+
+    private String events() {
+        return world.ask(new ListEvents()).toString();
+    }
+
+    private String replacement(String name) {
+        return world.ask(new ReplaceNode(name)).toString();
+    }
+
+    @Test
+    void aNewNodeGetsItsShareAndThenAllRests() {
+        begin();
+        join();
+        world.run(10_000);
+        assertThat(replicasOn(NODE_D)).isEqualTo(GROUPS / 2);
+        assertThat(events())
+                .contains(
+                        "6 groups: the replica on node '%s' moves to node 'delta', which has fewer (groups "
+                                .formatted(ALPHA));
+
+        world.transmitted.clear();
+        world.run(10_000);
+        assertThat(sent(ChangeMembers.class)).isEmpty();
+    }
+
+    @Test
+    void fewGroupsMoveAtATime() {
+        begin();
+        world.changesMembers = false;
+        join();
+        world.run(10_000);
+        assertThat(Set.copyOf(sent(ChangeMembers.class))).hasSize(Relocation.MOVES_MAX);
+    }
+
+    @Test
+    void aNearlyFullNodeGetsNeitherOldNorNewGroups() {
+        begin();
+        setFreePercent(NODE_D, 14);
+        join();
+        world.run(5_000);
+        world.ask(new CreateTable(wanted("later")));
+        assertThat(replicasOn(NODE_D)).isZero();
+        assertThat(world.ask(new ListNodes()).toString()).contains("freeBytes=14, diskBytes=100");
+    }
+
+    @Test
+    void nothingMovesByWhatANodeHasToldLongAgo() {
+        begin();
+        setFreePercent(NODE_D, 14);
+        join();
+        world.run(3_000);
+        world.isLost =
+                envelope ->
+                        envelope.message() instanceof UsageTold
+                                && envelope.from().node().equals(NODE_D);
+        world.run(6_000);
+        setFreePercent(NODE_A, 14); // By the last word of the other one, that may take from it.
+        world.run(10_000);
+        assertThat(sent(ChangeMembers.class)).isEmpty();
+
+        world.isLost = _ -> false;
+        world.run(10_000);
+        assertThat(replicasOn(NODE_D)).isEqualTo(GROUPS / 2);
+    }
+
+    @Test
+    void aMoveToADiskThatFillsUpIsWithdrawn() {
+        begin();
+        world.changesMembers = false;
+        join();
+        world.run(3_000);
+        assertThat(sent(ChangeMembers.class)).isNotEmpty();
+
+        setFreePercent(NODE_D, 5);
+        world.run(3_000);
+        world.changesMembers = true;
+        world.run(10_000);
+        assertThat(replicasOn(NODE_D)).isZero();
+        assertThat(events()).contains("4 groups: the members stay");
+    }
+
+    @Test
+    void anAutoAdminThatMayBeDeposedAsksForNoChange() {
+        begin();
+        world.changesMembers = false;
+        join();
+        world.run(3_000);
+        world.deposeSilently(NODE_C);
+        world.run(3_000);
+        world.transmitted.clear();
+        world.run(5_000);
+        assertThat(
+                        world.transmitted.stream()
+                                .filter(envelope -> envelope.message() instanceof ChangeMembers)
+                                .map(envelope -> envelope.from().node()))
+                .containsOnly(NODE_C);
+    }
+
+    @Test
+    void belowTheirLevelUsageAndRacksAreNotSpokenOfAndReplicasMove() {
+        world.offeredLevel = FeatureLevel.NODES_JOIN;
+        begin();
+        assertThat(world.ask(new AddNode(DELTA.inRack("r1"))).toString())
+                .contains("Racks cannot be declared");
+        assertThat(replacement(ALPHA)).contains("drain the node instead");
+        join();
+        world.run(10_000);
+        assertThat(replicasOn(NODE_D)).isEqualTo(GROUPS / 2);
+        assertThat(sent(AskUsage.class)).isEmpty();
+    }
+
+    @Test
+    void theRackOfANodeOutlastsTheAutoAdmin() {
+        begin();
+        join();
+        world.ask(new AddNode(DELTA.inRack("r1")));
+        world.run(500);
+        world.lead(NODE_C);
+        world.run(500);
+        assertThat(world.ask(new ListNodes()).toString()).contains("rack=r1");
+        assertThat(events()).contains("node 'delta' is in rack r1");
+    }
+
+    @Test
+    void aNodeThatHasJustDiedIsReplacedAtOnce() {
+        begin();
+        join();
+        world.run(10_000);
+        world.crash(NODE_A);
+        world.run(10);
+
+        assertThat(replacement(ALPHA)).contains("leaves=true");
+        world.run(6_000);
+        assertThat(replicasOn(NODE_A)).isZero();
+        assertThat(replicasOn(NODE_D)).isEqualTo(GROUPS);
+        assertThat(replacement(ALPHA)).as("once more").contains("leaves=true");
+        assertThat(events())
+                .containsOnlyOnce("is dead, and is replaced")
+                .containsPattern("leads in place of node '%s', which is away".formatted(ALPHA));
+    }
+
+    @Test
+    void eventsAreInTheirOrderAndNameNodesThatHaveLeft() {
+        begin();
+        join();
+        world.transmit(
+                new Envelope(
+                        Address.storage(NODE_B),
+                        Address.admin(NODE_B),
+                        new PushRoutes(List.of(route(GroupId.SYSTEM.value(), NODE_B, 1)))));
+        world.run(10_000);
+        world.ask(new DrainNode("delta", true));
+        world.run(3_000);
+        assertThat(world.ask(new RemoveNode("delta")).toString()).doesNotContain("delta");
+        world.run(10_000);
+        assertThat(events())
+                .containsSubsequence(
+                        "'delta' is drained",
+                        "on node 'delta' moves to another one",
+                        "'delta' is taken out")
+                .contains("in place of node 'delta'");
+    }
+
+    @Test
+    void anAutoAdminThatIsDrainedLeavesItsReasonsToTheNext() {
+        begin();
+        join();
+        world.lead(NODE_A);
+        world.run(500);
+        world.transmit(
+                new Envelope(
+                        Address.storage(NODE_A),
+                        Address.admin(NODE_A),
+                        new PushRoutes(List.of(route(GroupId.SYSTEM.value(), NODE_A, 2)))));
+        world.ask(new DrainNode(ALPHA, true));
+        world.run(1_500);
+        world.lead(NODE_C);
+        world.run(500);
+        assertThat(events()).contains("moves to another one: it is drained (groups 1, ");
+    }
+
+    @Test
+    void onlyADeadNodeWithASuccessorIsReplaced() {
+        begin();
+        join();
+        assertThat(replacement("nobody")).contains("no node 'nobody'");
+        assertThat(replacement("delta")).contains("'delta' is alive");
+
+        world.crash(NODE_C);
+        assertThat(replacement(NODE_C.toString()))
+                .contains("start one with the role storage in zone c");
+
+        world.restart(NODE_C);
+        world.crash(NODE_A);
+        world.crash(NODE_D);
+        world.run(3_000);
+        assertThat(replacement("delta")).contains("No node can take the replicas");
+        assertThat(world.ask(new ListNodes()).toString()).doesNotContain("leaves=true");
+    }
+
+    @Test
+    void aNodeWithoutReplicasIsNotReplaced() {
+        begin();
+        world.ask(new AddNode(DELTA.as(NodeRoles.of(NodeRole.ROUTER))));
+        assertThat(replacement("delta")).contains("remove it instead");
+    }
+
+    @Test
+    void itIsSaidOnceThatNobodyStandsIn() {
+        begin();
+        join();
+        world.crash(NODE_C);
+        world.run(40_000);
+        assertThat(events())
+                .containsOnlyOnce("no node can stand in for node '%s'".formatted(NODE_C));
+    }
+
+    @Test
+    void theOldestEventsGoWhereTheyAreTooMany() {
+        List<ClusterEvent> many =
+                LongStream.range(0, 5_000)
+                        .mapToObj(at -> new ClusterEvent(at, "x".repeat(96)))
+                        .toList();
+        assertThat(EventList.NONE.adding(many, 5_000).events())
+                .isEqualTo(many.subList(5_000 - 2_048, 5_000));
+    }
+}
