@@ -94,7 +94,8 @@ public final class AtRestChecker {
         }
         for (TableDescriptor table : first.map(MemDs::tables).orElse(List.of())) {
             for (ReplicaDescriptor group : SimulatedCluster.groupsOf(table)) {
-                groups.put(group.group(), group);
+                ReplicaDescriptor present = cluster.present(group);
+                groups.put(group.group(), cluster.keepsLogReplica(present) ? present : group);
                 Optional<NodeId> told =
                         first.get()
                                 .find(
@@ -160,6 +161,9 @@ public final class AtRestChecker {
                     return Optional.of(
                             "the store of %s has a position of group %s, which is no more"
                                     .formatted(node.name(), group));
+                }
+                if (node.isVoid(group) && cluster.keepsLogReplica(groups.get(group))) {
+                    continue;
                 }
                 PartitionState state = PartitionState.decode(position.getValue().state());
                 if (state.records().bytes() > 0) {

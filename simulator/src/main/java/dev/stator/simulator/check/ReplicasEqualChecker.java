@@ -61,7 +61,10 @@ public final class ReplicasEqualChecker {
         return Optional.empty();
     }
 
-    /** The members' nodes, without those whose replica is gone with its disk. */
+    /**
+     * The members' nodes, without those whose replica is gone with its disk, or is to have no
+     * items.
+     */
     static List<SimulatedNode> holders(SimulatedCluster cluster, ReplicaDescriptor group) {
         List<SimulatedNode> holders = new ArrayList<>();
         for (Member member : group.members()) {
@@ -73,7 +76,7 @@ public final class ReplicasEqualChecker {
                                             .anyMatch(replica ->
                                                     replica.group().equals(group.group())
                                                             && replica.stopped()));
-            if (!gone) {
+            if (!gone && !(member.role() == Member.Role.LOG && cluster.keepsLogReplica(group))) {
                 holders.add(node);
             }
         }

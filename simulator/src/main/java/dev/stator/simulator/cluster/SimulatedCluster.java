@@ -214,6 +214,24 @@ public final class SimulatedCluster {
         return group;
     }
 
+    /**
+     * Whether a group keeps its log replica for good: every node that could get the items in its
+     * place is lost or drained.
+     */
+    public boolean keepsLogReplica(ReplicaDescriptor group) {
+        List<String> zones =
+                group.members().stream()
+                        .filter(member -> member.role() == Member.Role.STORAGE)
+                        .map(member -> node(member.node()).place().zone())
+                        .toList();
+        return group.members().stream().anyMatch(member -> member.role() == Member.Role.LOG)
+                && nodes.sequencedValues().stream()
+                        .filter(node -> node.place().has(NodeRole.STORAGE) && !node.lost())
+                        .filter(node ->
+                                node.known().find(node.id()).filter(ClusterNode::leaves).isEmpty())
+                        .allMatch(node -> zones.contains(node.place().zone()));
+    }
+
     /** The group of the cluster's own metadata, as it begins: on the first three that store. */
     public ReplicaDescriptor systemReplica() {
         List<Member> members = new ArrayList<>();
