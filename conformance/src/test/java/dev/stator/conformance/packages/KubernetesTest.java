@@ -3,10 +3,10 @@ package dev.stator.conformance.packages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.server.config.ClusterNode;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.NodeEntry;
 import dev.stator.server.config.NodeFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ class KubernetesTest {
     void theFirstPodOfEachZoneFormsTheCluster() throws Exception {
         assertThat(start("stator-b-0")).endsWith("--name stator-b-0 --disk-replaced");
         NodeConfig config = config("stator-b-0", EmptyDirectory.IS_REFILLED);
-        assertThat(config.nodes()).extracting(ClusterNode::zone).containsExactly("a", "b", "c");
+        assertThat(config.nodes()).extracting(NodeEntry::zone).containsExactly("a", "b", "c");
         assertThat(config.access().credentials()).hasSize(1);
     }
 
@@ -97,7 +97,7 @@ class KubernetesTest {
     @Test
     void theNextOneJoinsIt() throws Exception {
         assertThat(start("stator-c-1")).endsWith("--name stator-c-1 --disk-replaced --join");
-        ClusterNode self = config("stator-c-1", EmptyDirectory.JOINS_OR_IS_REFILLED).self();
+        NodeEntry self = config("stator-c-1", EmptyDirectory.JOINS_OR_IS_REFILLED).self();
         assertThat(self.zone()).isEqualTo("c");
         assertThat(self.rpc()).hasToString("stator-c-1.stator-nodes:7400");
     }

@@ -32,7 +32,7 @@ final class CreateTask extends ClientTask {
             fail(refusal.get());
             return;
         }
-        Places places = new Places(tenure().placement(), records().counters());
+        TableLayout places = new TableLayout(tenure().placement(), records().counters());
         TableDescriptor placed = placed(places);
         records().write(places.left(), commit -> counted(commit, placed));
     }
@@ -72,7 +72,7 @@ final class CreateTask extends ClientTask {
         records().create(record, created -> committed(created, record));
     }
 
-    private TableDescriptor placed(Places places) {
+    private TableDescriptor placed(TableLayout places) {
         TableIdentity identity =
                 new TableIdentity(
                         wanted.accountId(),

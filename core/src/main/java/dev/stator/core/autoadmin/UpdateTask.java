@@ -59,11 +59,11 @@ final class UpdateTask extends ClientTask {
             fail(AdminErrors.TOO_MANY_CHANGING);
             return;
         }
-        if (!Places.areMissing(wanted)) {
+        if (!TableLayout.areMissing(wanted)) {
             write(before, wanted, switches);
             return;
         }
-        Places places = new Places(tenure().placement(), records().counters());
+        TableLayout places = new TableLayout(tenure().placement(), records().counters());
         TableDescriptor placed = places.withIndexes(wanted);
         records()
                 .write(

@@ -1,15 +1,15 @@
 package dev.stator.core.node;
 
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Timing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 
 /**
  * Whether a shard is to lead, and how it gives up its leaderships.
@@ -94,7 +94,7 @@ final class HandOver {
                 handedOver.isFor(shard.address().node())
                         && replica.group().succeed(handedOver, wantsToLead, shard.nowNanos());
         if (succeeds) {
-            shard.port().hastenStore(Haste.NOW); // A leader serves once its store has everything.
+            shard.port().hastenStore(Urgency.NOW); // A leader serves once its store has everything.
         }
         return succeeds;
     }

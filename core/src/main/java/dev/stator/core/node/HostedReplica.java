@@ -7,11 +7,11 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.partition.ChangeReading;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.partition.UnappliableEntryException;
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MembershipMessage;
@@ -76,7 +76,7 @@ final class HostedReplica
     private boolean stopped;
 
     /** What was found in the midst of the present event; until it is settled no entry is taken. */
-    private @Nullable Doubt doubt;
+    private @Nullable Defect defect;
 
     private final Freshness freshness = new Freshness();
 
@@ -86,7 +86,7 @@ final class HostedReplica
      * @param inStore the store's content is damaged, and is to be replaced by a snapshot; else the
      *     replica stops
      */
-    private record Doubt(String reason, boolean inStore) {}
+    private record Defect(String reason, boolean inStore) {}
 
     /** Who waits for an answer, and under what identifier. */
     private record RemoteCaller(Address address, long callId) implements Caller {}
@@ -289,9 +289,9 @@ final class HostedReplica
     }
 
     /** Acts on what was found in the event that is done now. */
-    void settleDoubt() {
-        Doubt found = doubt;
-        doubt = null;
+    void settleDefect() {
+        Defect found = defect;
+        defect = null;
         if (found == null || stopped) {
             return;
         }
@@ -461,7 +461,7 @@ final class HostedReplica
 
     @Override
     public void committed(LogEntry entry) {
-        if (stopped || doubt != null || isVoid) {
+        if (stopped || defect != null || isVoid) {
             return; // What follows an entry that was not applied cannot be applied either.
         }
         try {
@@ -470,12 +470,12 @@ final class HostedReplica
             shard.port().applyToStore(batch);
             hasLogged |= batch.logged().isPresent();
             shard.snapshots().pace().onTraffic(shard.nowNanos());
-            Haste haste = partition.haste();
-            if (haste != null) {
-                hastenStore(haste);
+            Urgency urgency = partition.urgency();
+            if (urgency != null) {
+                hastenStore(urgency);
             }
         } catch (UnappliableEntryException e) {
-            doubt(new Doubt("entry " + entry + " cannot be applied: " + e.getMessage(), false));
+            note(new Defect("entry " + entry + " cannot be applied: " + e.getMessage(), false));
         }
     }
 
@@ -557,8 +557,8 @@ final class HostedReplica
     }
 
     @Override
-    public void hastenStore(Haste haste) {
-        shard.port().hastenStore(haste);
+    public void hastenStore(Urgency urgency) {
+        shard.port().hastenStore(urgency);
     }
 
     @Override
@@ -681,14 +681,14 @@ final class HostedReplica
     @Override
     public void damaged(String detail) {
         if (!isVoid) {
-            doubt(new Doubt("damaged content in the store: " + detail, true));
+            note(new Defect("damaged content in the store: " + detail, true));
         }
     }
 
-    private void doubt(Doubt found) {
-        if (doubt == null) {
-            doubt = found;
-            shard.doubts(this);
+    private void note(Defect found) {
+        if (defect == null) {
+            defect = found;
+            shard.onDefect(this);
         }
     }
 

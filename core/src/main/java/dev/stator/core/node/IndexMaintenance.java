@@ -6,8 +6,8 @@ import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost.Collector;
-import dev.stator.core.partition.PartitionHost.Haste;
 import dev.stator.core.partition.PartitionHost.ScanEnd;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
@@ -256,7 +256,7 @@ final class IndexMaintenance implements FeedHost {
 
     @Override
     public void hastenStore() {
-        replica.hastenStore(Haste.SOON);
+        replica.hastenStore(Urgency.SOON);
     }
 
     @Override

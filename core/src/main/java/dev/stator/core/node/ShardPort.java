@@ -2,9 +2,9 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Collector;
-import dev.stator.core.partition.PartitionHost.Haste;
-import dev.stator.core.store.StoreRange;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Envelope;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -57,7 +57,7 @@ public interface ShardPort {
      * Opens a consistent view of the store, which may lack batches that are still on their way to
      * it.
      */
-    StoreView viewStore();
+    SnapshotView viewStore();
 
     /**
      * Begins a file for the store.
@@ -127,7 +127,7 @@ public interface ShardPort {
     void flushLog(Runnable then);
 
     /** Somebody waits for what the store was given so far. A hint only. */
-    default void hastenStore(Haste haste) {}
+    default void hastenStore(Urgency urgency) {}
 
     /**
      * How far an index has got with a partition of its table, which is led here; told before the

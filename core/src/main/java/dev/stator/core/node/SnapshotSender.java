@@ -16,7 +16,7 @@ final class SnapshotSender {
 
     private final StorageShard shard;
     private final Map<Target, SnapshotTransfer> transfers = new LinkedHashMap<>();
-    private final Set<StoreView> views = new LinkedHashSet<>();
+    private final Set<SnapshotView> views = new LinkedHashSet<>();
     private long nextId;
 
     private record Target(GroupId group, NodeId follower) {}
@@ -51,13 +51,13 @@ final class SnapshotSender {
         transfers.remove(new Target(group, follower));
     }
 
-    StoreView openView() {
-        StoreView view = shard.port().viewStore();
+    SnapshotView openView() {
+        SnapshotView view = shard.port().viewStore();
         views.add(view);
         return view;
     }
 
-    void closeView(StoreView view) {
+    void closeView(SnapshotView view) {
         views.remove(view);
         view.close();
     }
@@ -80,7 +80,7 @@ final class SnapshotSender {
 
     /** Closes every view; nothing reads them any more. */
     void close() {
-        views.forEach(StoreView::close);
+        views.forEach(SnapshotView::close);
         views.clear();
         transfers.clear();
     }

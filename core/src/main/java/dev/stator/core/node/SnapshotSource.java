@@ -46,7 +46,7 @@ final class SnapshotSource {
     private final StorageShard shard;
     private final LogReplay replay;
     private final int chunkBytes;
-    private StoreView view;
+    private SnapshotView view;
     private StorePosition viewed;
     private SnapshotCursor cursor = SnapshotCursor.START;
 

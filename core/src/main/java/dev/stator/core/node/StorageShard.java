@@ -81,7 +81,7 @@ public final class StorageShard {
 
     private final AwakeReplicas awake = new AwakeReplicas();
     private final AbsentReplicas absent;
-    private final SequencedSet<HostedReplica> doubtful = new LinkedHashSet<>();
+    private final SequencedSet<HostedReplica> defective = new LinkedHashSet<>();
     private final Map<HostedReplica, ReplicaRecord.Left> removed = new LinkedHashMap<>();
 
     /** Groups whose replica was dropped, and may still be in the store. */
@@ -564,8 +564,8 @@ public final class StorageShard {
     /** Writes and sends what has come together since the last call. */
     public void flush(long now) {
         nowNanos = now;
-        doubtful.forEach(HostedReplica::settleDoubt);
-        doubtful.clear();
+        defective.forEach(HostedReplica::settleDefect);
+        defective.clear();
         removed.forEach((replica, left) -> {
             replica.stop(); // It promises nothing any more.
             drop(replica.id(), Optional.of(left), () -> {});
@@ -668,9 +668,9 @@ public final class StorageShard {
         }
     }
 
-    /** The replica is to settle its doubt once the present event is done. */
-    void doubts(HostedReplica replica) {
-        doubtful.add(replica);
+    /** The replica is to settle its defect once the present event is done. */
+    void onDefect(HostedReplica replica) {
+        defective.add(replica);
     }
 
     void flushLater(HostedReplica replica) {

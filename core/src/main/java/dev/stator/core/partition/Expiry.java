@@ -152,7 +152,7 @@ final class Expiry {
             return busy ? LOOK_EVERY_NANOS : nextNanos - nowNanos;
         }
         if (writes.appliedLsn() < awaitedLsn) {
-            host.hastenStore(PartitionHost.Haste.SOON);
+            host.hastenStore(PartitionHost.Urgency.SOON);
             return DELETES_EVERY_NANOS;
         }
         ExpirySearch known = search;

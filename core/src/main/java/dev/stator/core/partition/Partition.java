@@ -1,14 +1,14 @@
 package dev.stator.core.partition;
 
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.PartitionHost.Caller;
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.PartitionRequest;
@@ -87,7 +87,7 @@ public final class Partition {
     /** The last entry that {@link #apply} was called with. */
     private long takenLsn;
 
-    private @Nullable Haste haste;
+    private @Nullable Urgency urgency;
 
     private PartitionState state;
     private byte[] encodedState;
@@ -251,7 +251,7 @@ public final class Partition {
             writes.deleted(state.maxDeleteMicros());
         }
         items.committed(entry.lsn(), effects.items());
-        haste = null;
+        urgency = null;
         if (serving.leading()) {
             if (effects.newExpirySeconds() != 0) {
                 expiry.committed(entry.lsn(), effects.newExpirySeconds());
@@ -260,7 +260,7 @@ public final class Partition {
                 writes.committed(entry);
             }
             if (!serving.ready() || !rules.settled()) {
-                haste = Haste.NOW; // Somebody may wait for this leader, or for a new index.
+                urgency = Urgency.NOW; // Somebody may wait for this leader, or for a new index.
             }
         }
         return effects.toBatch(descriptor, entry, encodedState);
@@ -282,8 +282,8 @@ public final class Partition {
     }
 
     /** How soon the store is to have the entry that was taken last; null where nobody waits. */
-    public @Nullable Haste haste() {
-        return haste;
+    public @Nullable Urgency urgency() {
+        return urgency;
     }
 
     /** The store holds everything up to this LSN; several entries may be reported at once. */

@@ -72,10 +72,10 @@ public interface PartitionHost {
      * Somebody waits until the store has all that is committed: what is on its way there is not to
      * wait for long until more has come together. A hint only.
      */
-    default void hastenStore(Haste haste) {}
+    default void hastenStore(Urgency urgency) {}
 
     /** How soon what is committed is to be in the store. */
-    enum Haste {
+    enum Urgency {
         /** A client waits for it, or for the leader that needs it. */
         NOW,
 

@@ -212,7 +212,7 @@ final class Reads {
         scans++;
         if (!items.allApplied()) {
             waitingScans.add(new WaitingScan(items.committedLsn(), caller, range, part));
-            host.hastenStore(PartitionHost.Haste.NOW);
+            host.hastenStore(PartitionHost.Urgency.NOW);
         } else {
             scan(caller, range, part);
         }

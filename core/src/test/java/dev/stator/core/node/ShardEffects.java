@@ -2,7 +2,7 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
@@ -26,7 +26,7 @@ final class ShardEffects implements ShardPort {
     static final byte[] STATE = new PartitionState(new Ballot(3, new NodeId(0xB, 2)), 0).encode();
 
     /** A view whose reads end as the test says. */
-    static final class ScriptedView implements StoreView {
+    static final class ScriptedView implements SnapshotView {
         final NavigableMap<byte[], byte[]> rows;
         @Nullable Runnable then;
         @Nullable Consumer<String> damaged;
@@ -109,7 +109,7 @@ final class ShardEffects implements ShardPort {
     boolean diskIsFull;
     long storeBehindNanos;
     boolean mayLead = true;
-    final List<Haste> hastes = new ArrayList<>();
+    final List<Urgency> urgencies = new ArrayList<>();
 
     @Override
     public void send(Envelope envelope) {
@@ -128,8 +128,8 @@ final class ShardEffects implements ShardPort {
     }
 
     @Override
-    public void hastenStore(Haste haste) {
-        hastes.add(haste);
+    public void hastenStore(Urgency urgency) {
+        urgencies.add(urgency);
     }
 
     @Override
@@ -162,7 +162,7 @@ final class ShardEffects implements ShardPort {
     public void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged) {}
 
     @Override
-    public StoreView viewStore() {
+    public SnapshotView viewStore() {
         ScriptedView view = new ScriptedView(rows);
         views.add(view);
         return view;

@@ -8,7 +8,7 @@ import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
@@ -373,7 +373,7 @@ class StorageShardTest extends ShardFixture {
         shard.onLogSynced(effects.records, 0); // It is elected,
         shard.flush(0);
         shard.onLogSynced(effects.records, 0); // and begins its ballot.
-        assertThat(effects.hastes).as("nobody is served before").containsExactly(Haste.NOW);
+        assertThat(effects.urgencies).as("nobody is served before").containsExactly(Urgency.NOW);
         shard.onStoreApplied(GROUP, 1, 0);
         effects.storeKeepsUp = false;
         assertThat(write("a")).isInstanceOf(PartitionResponse.Unavailable.class);

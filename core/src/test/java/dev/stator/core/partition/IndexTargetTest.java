@@ -81,7 +81,7 @@ class IndexTargetTest {
         take(FeedPosition.START, AT_10, put("a", 1));
         assertThat(answers).isEmpty();
         leader.partition.apply(leader.log.getLast());
-        assertThat(leader.partition.haste()).as("nobody waits for the store").isNull();
+        assertThat(leader.partition.urgency()).as("nobody waits for the store").isNull();
         assertThat(answers).containsExactly(Optional.of(AT_10));
         leader.partition.stopLeading();
         assertThat(answers).hasSize(1);

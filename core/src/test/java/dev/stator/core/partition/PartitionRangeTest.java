@@ -103,9 +103,9 @@ class PartitionRangeTest {
     @Test
     void theStoreIsToHaveTheFirstEntryOfABallotAtOnce() {
         LeaderFixture fresh = new LeaderFixture();
-        assertThat(fresh.partition.haste()).isEqualTo(PartitionHost.Haste.NOW);
+        assertThat(fresh.partition.urgency()).isEqualTo(PartitionHost.Urgency.NOW);
         fresh.call(put("a", 100));
-        assertThat(fresh.partition.haste()).as("after a write").isNull();
+        assertThat(fresh.partition.urgency()).as("after a write").isNull();
     }
 
     @Test

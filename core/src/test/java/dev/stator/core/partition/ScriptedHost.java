@@ -139,7 +139,7 @@ final class ScriptedHost implements PartitionHost {
     }
 
     @Override
-    public void hastenStore(Haste haste) {
+    public void hastenStore(Urgency urgency) {
         storeHastened++;
     }
 

@@ -3,12 +3,12 @@ package dev.stator.server.cli;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.server.config.ClientAccess;
-import dev.stator.server.config.ClusterNode;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.NodeEntry;
 import dev.stator.server.launch.RunningServer;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class Announcement {
     }
 
     static List<String> node(NodeConfig config, RunningServer server) {
-        ClusterNode self = config.self();
+        NodeEntry self = config.self();
         String url = url(config.access(), self.http().host(), server.httpAddress());
         boolean isRouter = self.roles().has(NodeRole.ROUTER);
         List<String> lines = new ArrayList<>();

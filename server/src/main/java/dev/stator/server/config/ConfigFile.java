@@ -168,9 +168,9 @@ public final class ConfigFile {
                         "is for 'stator start'; 'stator node' reads it from the node's entry in nodes");
             }
         }
-        List<ClusterNode> nodes = new ArrayList<>();
+        List<NodeEntry> nodes = new ArrayList<>();
         for (ConfigSection section : top.sections("nodes", NODES_MAX)) {
-            ClusterNode node = clusterNode(section);
+            NodeEntry node = clusterNode(section);
             refuseClash(section, node, nodes);
             nodes.add(node.name().equals(name) ? node.with(flags) : node);
         }
@@ -196,9 +196,9 @@ public final class ConfigFile {
         }
     }
 
-    private ClusterNode clusterNode(ConfigSection section) {
-        ClusterNode node =
-                new ClusterNode(
+    private NodeEntry clusterNode(ConfigSection section) {
+        NodeEntry node =
+                new NodeEntry(
                         section.requiredParsed("name", ConfigFile::name),
                         section.requiredParsed("zone", ConfigFile::name),
                         section.requiredParsed("rpc", Endpoint::parse),
@@ -215,8 +215,8 @@ public final class ConfigFile {
     }
 
     private static void refuseClash(
-            ConfigSection section, ClusterNode node, List<ClusterNode> before) {
-        for (ClusterNode other : before) {
+            ConfigSection section, NodeEntry node, List<NodeEntry> before) {
+        for (NodeEntry other : before) {
             if (other.name().equals(node.name())) {
                 throw section.refuse("name", "'" + node.name() + "' is the name of another node");
             }

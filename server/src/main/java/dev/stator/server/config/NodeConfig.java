@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record NodeConfig(
         String name,
-        List<ClusterNode> nodes,
+        List<NodeEntry> nodes,
         ClientAccess access,
         Optional<Endpoint> metrics,
         Optional<Integer> featureLevel,
@@ -24,7 +24,7 @@ public record NodeConfig(
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
-            List<String> known = nodes.stream().map(ClusterNode::name).toList();
+            List<String> known = nodes.stream().map(NodeEntry::name).toList();
             throw new ConfigException(
                     "no node is called '" + name + "'; the file lists " + String.join(", ", known));
         }
@@ -33,7 +33,7 @@ public record NodeConfig(
     /** Of a node whose connections with others are plain, in a cluster that is yet to form. */
     public NodeConfig(
             String name,
-            List<ClusterNode> nodes,
+            List<NodeEntry> nodes,
             ClientAccess access,
             Optional<Endpoint> metrics,
             Optional<Integer> featureLevel) {
@@ -48,7 +48,7 @@ public record NodeConfig(
     }
 
     /** The node that this process is. */
-    public ClusterNode self() {
+    public NodeEntry self() {
         return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
     }
 }

@@ -53,7 +53,7 @@ final class ActionMembers {
             checkPresent(updateExpression, "updateExpression", violations);
         }
         onFailure =
-                Members.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE
+                MemberConstraints.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE
                         .check(path, returnValuesOnFailure, violations)
                         .orElse(ReturnValuesOnConditionCheckFailure.NONE);
     }

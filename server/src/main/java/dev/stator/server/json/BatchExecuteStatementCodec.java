@@ -28,7 +28,7 @@ final class BatchExecuteStatementCodec {
         Violations violations = new Violations();
         statements.check(violations);
         ReturnConsumedCapacity capacity =
-                Members.RETURN_CONSUMED_CAPACITY.check(
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         returnConsumedCapacity, ReturnConsumedCapacity.NONE, violations);
         violations.throwIfAny();
         return new BatchExecuteStatementRequest(statements.texts(), capacity);

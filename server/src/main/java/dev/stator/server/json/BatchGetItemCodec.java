@@ -39,7 +39,7 @@ final class BatchGetItemCodec {
         }
         in.endRequest();
         ReturnConsumedCapacity capacity =
-                Members.RETURN_CONSUMED_CAPACITY.check(
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         returnConsumedCapacity, ReturnConsumedCapacity.NONE, violations);
         violations.throwIfAny();
         if (requestItems == null) {

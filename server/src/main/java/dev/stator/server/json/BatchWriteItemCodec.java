@@ -41,10 +41,10 @@ final class BatchWriteItemCodec {
         }
         in.endRequest();
         ReturnConsumedCapacity capacity =
-                Members.RETURN_CONSUMED_CAPACITY.check(
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         returnConsumedCapacity, ReturnConsumedCapacity.NONE, violations);
         ReturnItemCollectionMetrics metrics =
-                Members.RETURN_ITEM_COLLECTION_METRICS.check(
+                MemberConstraints.RETURN_ITEM_COLLECTION_METRICS.check(
                         returnItemCollectionMetrics, ReturnItemCollectionMetrics.NONE, violations);
         violations.throwIfAny();
         if (requestItems == null) {

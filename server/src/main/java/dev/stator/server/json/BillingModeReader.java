@@ -25,9 +25,9 @@ final class BillingModeReader {
     }
 
     Optional<BillingMode> mode(Violations violations) {
-        Optional<BillingMode> mode = Members.BILLING_MODE.check(billingMode, violations);
+        Optional<BillingMode> mode = MemberConstraints.BILLING_MODE.check(billingMode, violations);
         Optional<BillingMode> other =
-                Members.TABLE_THROUGHPUT_MODE.check(throughputMode, violations);
+                MemberConstraints.TABLE_THROUGHPUT_MODE.check(throughputMode, violations);
         return mode.or(() -> other);
     }
 }

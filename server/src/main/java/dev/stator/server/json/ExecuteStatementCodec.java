@@ -29,10 +29,10 @@ final class ExecuteStatementCodec {
         in.endRequest();
         Violations violations = new Violations();
         statement.check(violations);
-        Members.NEXT_TOKEN.check(nextToken, violations);
-        Members.LIMIT.check(limit, violations);
+        MemberConstraints.NEXT_TOKEN.check(nextToken, violations);
+        MemberConstraints.LIMIT.check(limit, violations);
         ReturnConsumedCapacity capacity =
-                Members.RETURN_CONSUMED_CAPACITY.check(
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         returnConsumedCapacity, ReturnConsumedCapacity.NONE, violations);
         violations.throwIfAny();
         return new ExecuteStatementRequest(

@@ -34,7 +34,7 @@ final class ExecuteTransactionCodec {
         TOKEN.check(token, violations);
         statements.check(violations);
         ReturnConsumedCapacity capacity =
-                Members.RETURN_CONSUMED_CAPACITY.check(
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         returnConsumedCapacity, ReturnConsumedCapacity.NONE, violations);
         violations.throwIfAny();
         return new ExecuteTransactionRequest(

@@ -42,7 +42,7 @@ final class GetItemCodec {
         Violations violations = new Violations();
         TableNames.check(tableName, violations);
         ReturnConsumedCapacity capacity =
-                Members.RETURN_CONSUMED_CAPACITY.check(
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         returnConsumedCapacity, ReturnConsumedCapacity.NONE, violations);
         LegacyReader.checkAttributesToGet(attributesToGet, violations);
         if (key == null) {

@@ -30,8 +30,8 @@ final class KeySchemaReader {
             RequestReader in, String path, Violations violations) {
         TypedName read = TypedName.read(in, "AttributeType");
         Optional<ScalarType> known =
-                Members.ATTRIBUTE_TYPE.checkRequired(path, read.type(), violations);
-        Members.KEY_ATTRIBUTE_NAME.checkRequired(path, read.name(), violations);
+                MemberConstraints.ATTRIBUTE_TYPE.checkRequired(path, read.type(), violations);
+        MemberConstraints.KEY_ATTRIBUTE_NAME.checkRequired(path, read.name(), violations);
         return new AttributeDefinition(read.nameOrEmpty(), known.orElse(ScalarType.S));
     }
 
@@ -57,8 +57,8 @@ final class KeySchemaReader {
     private static KeySchemaElement keySchemaElement(
             RequestReader in, String path, Violations violations) {
         TypedName read = TypedName.read(in, "KeyType");
-        Members.KEY_ATTRIBUTE_NAME.checkRequired(path, read.name(), violations);
-        Optional<KeyType> known = Members.KEY_TYPE.checkRequired(path, read.type(), violations);
+        MemberConstraints.KEY_ATTRIBUTE_NAME.checkRequired(path, read.name(), violations);
+        Optional<KeyType> known = MemberConstraints.KEY_TYPE.checkRequired(path, read.type(), violations);
         return new KeySchemaElement(read.nameOrEmpty(), known.orElse(KeyType.HASH));
     }
 
@@ -98,7 +98,7 @@ final class KeySchemaReader {
                 default -> in.skip();
             }
         }
-        Optional<ProjectionType> known = Members.PROJECTION_TYPE.check(path, type, violations);
+        Optional<ProjectionType> known = MemberConstraints.PROJECTION_TYPE.check(path, type, violations);
         checkNonKeyAttributes(nonKeyAttributes, path + ".nonKeyAttributes", violations);
         return new IndexProjection(known, Optional.ofNullable(nonKeyAttributes));
     }
@@ -110,14 +110,14 @@ final class KeySchemaReader {
         }
         if (names.isEmpty()) {
             violations.add("[]", path, Violations.NOT_EMPTY);
-        } else if (names.size() > Members.NON_KEY_ATTRIBUTES_MAX) {
+        } else if (names.size() > MemberConstraints.NON_KEY_ATTRIBUTES_MAX) {
             violations.add(
                     names.toString(),
                     path,
                     "Member must have length less than or equal to "
-                            + Members.NON_KEY_ATTRIBUTES_MAX);
+                            + MemberConstraints.NON_KEY_ATTRIBUTES_MAX);
         }
-        if (!names.stream().allMatch(Members.NON_KEY_ATTRIBUTE::isSatisfiedBy)) {
+        if (!names.stream().allMatch(MemberConstraints.NON_KEY_ATTRIBUTE::isSatisfiedBy)) {
             violations.add(
                     names.toString(),
                     path,

@@ -67,7 +67,7 @@ final class LegacyReader {
             }
         }
         Optional<ComparisonOperator> known =
-                Members.COMPARISON_OPERATOR.check(path, operator, violations);
+                MemberConstraints.COMPARISON_OPERATOR.check(path, operator, violations);
         return new ExpectedAttributeValue(
                 Optional.ofNullable(value),
                 Optional.ofNullable(exists),
@@ -117,7 +117,7 @@ final class LegacyReader {
             violations.addNull(path + ".comparisonOperator");
         }
         return new LegacyCondition(
-                Members.COMPARISON_OPERATOR.find(operator).map(Choice::of).orElse(UNKNOWN_OPERATOR),
+                MemberConstraints.COMPARISON_OPERATOR.find(operator).map(Choice::of).orElse(UNKNOWN_OPERATOR),
                 Optional.ofNullable(list));
     }
 
@@ -155,7 +155,7 @@ final class LegacyReader {
                 default -> in.skip();
             }
         }
-        Optional<AttributeAction> known = Members.ATTRIBUTE_ACTION.find(action);
+        Optional<AttributeAction> known = MemberConstraints.ATTRIBUTE_ACTION.find(action);
         if (action != null && known.isEmpty()) {
             violations.add(UNKNOWN_ACTION);
         }

@@ -23,8 +23,8 @@ final class ListTablesCodec {
         }
         in.endRequest();
         Violations violations = new Violations();
-        Members.LIST_TABLES_LIMIT.check(limit, violations);
-        Members.EXCLUSIVE_START_TABLE_NAME.check(startName, violations);
+        MemberConstraints.LIST_TABLES_LIMIT.check(limit, violations);
+        MemberConstraints.EXCLUSIVE_START_TABLE_NAME.check(startName, violations);
         violations.throwIfAny();
         return new ListTablesRequest(
                 Optional.ofNullable(startName),

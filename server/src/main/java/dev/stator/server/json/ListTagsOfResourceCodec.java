@@ -36,7 +36,7 @@ final class ListTagsOfResourceCodec {
             throw ApiException.validation("Invalid TableArn");
         }
         Violations violations = new Violations();
-        Members.RESOURCE_ARN.check(resourceArn, violations);
+        MemberConstraints.RESOURCE_ARN.check(resourceArn, violations);
         violations.throwIfAny();
         return resourceArn;
     }

@@ -85,11 +85,11 @@ final class RangeReadMembers {
 
     /** Checks the constraints, with those of members that only one of the operations has. */
     void check(Violations violations, RequestReader in) {
-        Members.LIMIT.checkUnquoted(limit, violations);
+        MemberConstraints.LIMIT.checkUnquoted(limit, violations);
         TableNames.check(tableName, violations);
-        Members.RETURN_CONSUMED_CAPACITY.check(returnConsumedCapacity, violations);
+        MemberConstraints.RETURN_CONSUMED_CAPACITY.check(returnConsumedCapacity, violations);
         LegacyReader.checkAttributesToGet(attributesToGet, violations);
-        Members.INDEX_NAME.check(indexName, violations);
+        MemberConstraints.INDEX_NAME.check(indexName, violations);
         violations.addAll(filterViolations);
         violations.throwIfAny();
         in.valueErrors().throwIfAny();
@@ -99,7 +99,7 @@ final class RangeReadMembers {
     RangeRead toRangeRead() {
         return new RangeRead(
                 Optional.ofNullable(indexName),
-                Members.SELECT.choice(select),
+                MemberConstraints.SELECT.choice(select),
                 limit == null ? OptionalInt.empty() : OptionalInt.of(limit),
                 Optional.ofNullable(exclusiveStartKey),
                 consistentRead,
@@ -109,9 +109,9 @@ final class RangeReadMembers {
                 new ReadFilter(
                         Optional.ofNullable(filterExpression),
                         Optional.ofNullable(filter),
-                        Members.CONDITIONAL_OPERATOR.choice(conditionalOperator)),
+                        MemberConstraints.CONDITIONAL_OPERATOR.choice(conditionalOperator)),
                 new ExpressionAttributes(Optional.ofNullable(names), Optional.ofNullable(values)),
-                Members.RETURN_CONSUMED_CAPACITY
+                MemberConstraints.RETURN_CONSUMED_CAPACITY
                         .find(returnConsumedCapacity)
                         .orElse(ReturnConsumedCapacity.NONE));
     }

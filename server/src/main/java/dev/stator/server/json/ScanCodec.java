@@ -25,8 +25,8 @@ final class ScanCodec {
         }
         in.endRequest();
         Violations violations = new Violations();
-        Members.SEGMENT.checkUnquoted(segment, violations);
-        Members.TOTAL_SEGMENTS.checkUnquoted(totalSegments, violations);
+        MemberConstraints.SEGMENT.checkUnquoted(segment, violations);
+        MemberConstraints.TOTAL_SEGMENTS.checkUnquoted(totalSegments, violations);
         common.check(violations, in);
         return new ScanRequest(
                 common.tableName(),

@@ -14,7 +14,7 @@ final class StatementReader {
     private static final StringMember STATEMENT = new StringMember("statement", 1, 8192, false);
     private static final String PARAMETERS = "parameters";
     private static final EnumMember<ReturnValuesOnConditionCheckFailure> ON_FAILURE =
-            Members.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE;
+            MemberConstraints.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE;
 
     private @Nullable String statement;
     private @Nullable List<AttributeValue> parameters;

@@ -17,27 +17,27 @@ final class TableNames {
     /** A table name of an operation on items; it looks no further if the name is empty. */
     static void check(@Nullable String tableName, Violations violations) {
         if (tableName == null) {
-            violations.addNull(Members.TABLE_NAME.name());
+            violations.addNull(MemberConstraints.TABLE_NAME.name());
         } else if (tableName.isEmpty()) {
             Violations empty = new Violations();
             empty.addUnquoted("TableName", Violations.NOT_EMPTY);
             empty.throwIfAny();
         } else if (!isArn(tableName)) {
-            Members.TABLE_NAME.checkOnce(tableName, violations);
+            MemberConstraints.TABLE_NAME.checkOnce(tableName, violations);
         }
     }
 
     /** The table name of one action of a transaction, whose path is given. */
     static void checkAt(String parent, @Nullable String tableName, Violations violations) {
         if (tableName == null || !isArn(tableName)) {
-            Members.TABLE_NAME.checkRequired(parent, tableName, violations);
+            MemberConstraints.TABLE_NAME.checkRequired(parent, tableName, violations);
         }
     }
 
     /** A table name of an operation on tables; it is there. */
     static void checkOfTable(String tableName, Violations violations) {
         if (!isArn(tableName)) {
-            Members.NAME_OF_TABLE.check(tableName, violations);
+            MemberConstraints.NAME_OF_TABLE.check(tableName, violations);
         }
     }
 
@@ -51,8 +51,8 @@ final class TableNames {
 
     /** A key of RequestItems. */
     static void checkKey(String tableName, Violations violations) {
-        if (!isArn(tableName) && !Members.TABLE_NAME.isSatisfiedBy(tableName)) {
-            violations.add(tableName, "requestItems", Members.TABLE_NAME.asMapKeyConstraint());
+        if (!isArn(tableName) && !MemberConstraints.TABLE_NAME.isSatisfiedBy(tableName)) {
+            violations.add(tableName, "requestItems", MemberConstraints.TABLE_NAME.asMapKeyConstraint());
         }
     }
 

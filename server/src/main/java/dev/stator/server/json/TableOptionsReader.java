@@ -36,13 +36,13 @@ final class TableOptionsReader {
         return new TableOptions(
                 Optional.ofNullable(stream),
                 Optional.ofNullable(sse),
-                Members.TABLE_CLASS.find(tableClass),
+                MemberConstraints.TABLE_CLASS.find(tableClass),
                 Optional.ofNullable(deletionProtectionEnabled));
     }
 
     /** An unknown class is refused in words of its own, after all violations. */
     void checkTableClass() {
-        if (tableClass != null && Members.TABLE_CLASS.find(tableClass).isEmpty()) {
+        if (tableClass != null && MemberConstraints.TABLE_CLASS.find(tableClass).isEmpty()) {
             throw ApiException.validation(
                     "Invalid table-class parameter provided. Please try again with a valid"
                             + " table-class value: [STANDARD, STANDARD_INFREQUENT_ACCESS].");
@@ -66,7 +66,7 @@ final class TableOptionsReader {
         }
         return new StreamSpecification(
                 Boolean.TRUE.equals(enabled),
-                Members.STREAM_VIEW_TYPE.check("streamSpecification", viewType, violations));
+                MemberConstraints.STREAM_VIEW_TYPE.check("streamSpecification", viewType, violations));
     }
 
     private static SseSpecification sse(RequestReader in, Violations violations) {
@@ -84,11 +84,11 @@ final class TableOptionsReader {
             }
         }
         if (keyId != null) {
-            Members.KMS_MASTER_KEY_ID.checkRequired("sSESpecification", keyId, violations);
+            MemberConstraints.KMS_MASTER_KEY_ID.checkRequired("sSESpecification", keyId, violations);
         }
         return new SseSpecification(
                 Optional.ofNullable(enabled),
-                Members.SSE_TYPE.check("sSESpecification", type, violations),
+                MemberConstraints.SSE_TYPE.check("sSESpecification", type, violations),
                 Optional.ofNullable(keyId));
     }
 

@@ -43,8 +43,8 @@ final class ThroughputReader {
     private static ProvisionedThroughput provisioned(
             RequestReader in, String path, Violations violations) {
         Units units = Units.read(in, "ReadCapacityUnits", "WriteCapacityUnits");
-        Members.WRITE_CAPACITY_UNITS.checkRequired(path, units.write(), violations);
-        Members.READ_CAPACITY_UNITS.checkRequired(path, units.read(), violations);
+        MemberConstraints.WRITE_CAPACITY_UNITS.checkRequired(path, units.write(), violations);
+        MemberConstraints.READ_CAPACITY_UNITS.checkRequired(path, units.read(), violations);
         return new ProvisionedThroughput(
                 units.read() == null ? 1 : units.read(), units.write() == null ? 1 : units.write());
     }

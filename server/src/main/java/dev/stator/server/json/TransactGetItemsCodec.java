@@ -38,7 +38,7 @@ final class TransactGetItemsCodec {
             violations.addNull(TransactWriteItemsCodec.ITEMS);
         }
         ReturnConsumedCapacity capacity =
-                Members.RETURN_CONSUMED_CAPACITY.check(
+                MemberConstraints.RETURN_CONSUMED_CAPACITY.check(
                         returnConsumedCapacity, ReturnConsumedCapacity.NONE, violations);
         violations.throwIfAny();
         return new TransactGetItemsRequest(Objects.requireNonNull(items), capacity);

@@ -53,7 +53,7 @@ final class UnbuiltCodec {
             members.checkDestination(resource);
         }
         if (operation == Operation.SEARCH_VECTORS && indexName != null) {
-            Members.INDEX_NAME.checkUnquoted(indexName, members.violations());
+            MemberConstraints.INDEX_NAME.checkUnquoted(indexName, members.violations());
         }
         check(operation, tableName, present, members.violations());
         members.checkTogether();

@@ -66,12 +66,12 @@ final class WriteMembers {
      */
     Item check(@Nullable Item key, String keyName, Violations violations, RequestReader in) {
         TableNames.check(tableName, violations);
-        if (returnValues != null && Members.RETURN_VALUES.find(returnValues).isEmpty()) {
+        if (returnValues != null && MemberConstraints.RETURN_VALUES.find(returnValues).isEmpty()) {
             violations.add(BAD_RETURN_VALUES);
         }
-        Members.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE.check(returnValuesOnFailure, violations);
-        Members.RETURN_ITEM_COLLECTION_METRICS.check(returnItemCollectionMetrics, violations);
-        Members.RETURN_CONSUMED_CAPACITY.check(returnConsumedCapacity, violations);
+        MemberConstraints.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE.check(returnValuesOnFailure, violations);
+        MemberConstraints.RETURN_ITEM_COLLECTION_METRICS.check(returnItemCollectionMetrics, violations);
+        MemberConstraints.RETURN_CONSUMED_CAPACITY.check(returnConsumedCapacity, violations);
         violations.addAll(nested);
         if (key == null) {
             violations.addNull(keyName);
@@ -89,8 +89,8 @@ final class WriteMembers {
         return new WriteCondition(
                 Optional.ofNullable(conditionExpression),
                 Optional.ofNullable(expected),
-                Members.CONDITIONAL_OPERATOR.choice(conditionalOperator),
-                Members.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE
+                MemberConstraints.CONDITIONAL_OPERATOR.choice(conditionalOperator),
+                MemberConstraints.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE
                         .find(returnValuesOnFailure)
                         .orElse(ReturnValuesOnConditionCheckFailure.NONE));
     }
@@ -101,11 +101,11 @@ final class WriteMembers {
 
     WriteReturns returns() {
         return new WriteReturns(
-                Members.RETURN_VALUES.find(returnValues).orElse(ReturnValue.NONE),
-                Members.RETURN_CONSUMED_CAPACITY
+                MemberConstraints.RETURN_VALUES.find(returnValues).orElse(ReturnValue.NONE),
+                MemberConstraints.RETURN_CONSUMED_CAPACITY
                         .find(returnConsumedCapacity)
                         .orElse(ReturnConsumedCapacity.NONE),
-                Members.RETURN_ITEM_COLLECTION_METRICS
+                MemberConstraints.RETURN_ITEM_COLLECTION_METRICS
                         .find(returnItemCollectionMetrics)
                         .orElse(ReturnItemCollectionMetrics.NONE));
     }

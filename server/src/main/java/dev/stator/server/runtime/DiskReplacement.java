@@ -1,8 +1,8 @@
 package dev.stator.server.runtime;
 
 import dev.stator.model.codec.MalformedEncodingException;
-import dev.stator.server.config.ClusterNode;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.NodeEntry;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.DiskQuestion.Tell;
 import dev.stator.server.formation.Hello;
@@ -66,7 +66,7 @@ final class DiskReplacement {
                 saidAt = System.nanoTime();
                 LOG.info("{} was empty: asking {} what it was", config.self().dataDir(), missing());
             }
-            for (ClusterNode other : config.nodes()) {
+            for (NodeEntry other : config.nodes()) {
                 if (missing().contains(other.name())) {
                     sender.send(
                             other.name(),
@@ -100,7 +100,7 @@ final class DiskReplacement {
 
     private List<String> missing() {
         List<String> names = new ArrayList<>();
-        for (ClusterNode other : config.nodes()) {
+        for (NodeEntry other : config.nodes()) {
             if (!other.name().equals(config.name()) && !told.containsKey(other.name())) {
                 names.add(other.name());
             }

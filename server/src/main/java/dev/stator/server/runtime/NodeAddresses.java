@@ -21,7 +21,7 @@ record NodeAddresses(NodeConfig config) {
         Optional<Endpoint> configured =
                 config.nodes().stream()
                         .filter(other -> other.name().equals(node.name()))
-                        .map(dev.stator.server.config.ClusterNode::rpc)
+                        .map(dev.stator.server.config.NodeEntry::rpc)
                         .findFirst();
         Optional<Endpoint> told =
                 node.rpc().isEmpty() ? Optional.empty() : Optional.of(Endpoint.parse(node.rpc()));

@@ -245,7 +245,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         if (files.areInMemory()) {
             return new UnkeptLog(plan.shards(), new LogEvents());
         }
-        SharedWal opened = files.openWal(new Recovery());
+        SharedWal opened = files.openWal(new ReplayToShards());
         reportRecovery(opened.recovery());
         return new WalLoop(
                 plan.name() + "-wal", opened, plan.shards(), new LogEvents(), this::fail);
@@ -332,7 +332,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         return (int) Long.remainderUnsigned(group.value(), shards.size());
     }
 
-    private final class Recovery implements WalVisitor {
+    private final class ReplayToShards implements WalVisitor {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {
             GroupId group = new GroupId(groupId);

@@ -6,8 +6,8 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.server.config.ClusterNode;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.NodeEntry;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.metrics.JvmMetrics;
 import dev.stator.server.metrics.MetricsEndpoint;
@@ -126,7 +126,7 @@ final class ProcessMetrics {
     }
 
     /** Which roles a node has, for dashboards that tell nodes apart by them. */
-    static GaugeSnapshot roles(ClusterNode node) {
+    static GaugeSnapshot roles(NodeEntry node) {
         GaugeSnapshot.Builder gauge = gauge("stator_node_role", "1 for each role that a node has.");
         for (NodeRole role : node.roles().roles()) {
             gauge.dataPoint(point(1, Labels.of("node", node.name(), "role", role.word())));

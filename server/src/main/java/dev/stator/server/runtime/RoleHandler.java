@@ -5,7 +5,7 @@ import dev.stator.core.operations.api.ListTablesResponse;
 import dev.stator.core.routing.Router;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.error.ApiError;
-import dev.stator.server.config.ClusterNode;
+import dev.stator.server.config.NodeEntry;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * storage, log    a quorum has the list of tables
  * </pre>
  */
-record RoleHandler(ClusterNode self, Routers routers, NodeRuntime node) implements ApiHandler {
+record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements ApiHandler {
     private static final ApiResponse READY = new ListTablesResponse(List.of(), Optional.empty());
     private static final ApiError NOT_READY =
             new ApiError.ServiceUnavailable("The node does not know which tables there are");

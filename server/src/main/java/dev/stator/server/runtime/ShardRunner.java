@@ -4,10 +4,10 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.node.StorePosition;
-import dev.stator.core.node.StoreView;
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -22,6 +22,7 @@ import dev.stator.storage.changelog.ChangeVisitor;
 import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreReader;
+import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -368,9 +369,9 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     }
 
     @Override
-    public StoreView viewStore() {
-        dev.stator.storage.store.StoreView view = node.store().view();
-        return new StoreView() {
+    public SnapshotView viewStore() {
+        StoreView view = node.store().view();
+        return new SnapshotView() {
             @Override
             public StorePosition position(GroupId group) {
                 return StorePositions.of(view, group);
@@ -405,8 +406,8 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     }
 
     @Override
-    public void hastenStore(Haste haste) {
-        node.storeLoop().hasten(haste);
+    public void hastenStore(Urgency urgency) {
+        node.storeLoop().hasten(urgency);
     }
 
     @Override

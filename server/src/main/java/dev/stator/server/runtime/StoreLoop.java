@@ -1,6 +1,6 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
@@ -293,8 +293,8 @@ final class StoreLoop implements AutoCloseable {
     }
 
     /** Somebody waits for what was given so far. */
-    void hasten(Haste haste) {
-        switch (haste) {
+    void hasten(Urgency urgency) {
+        switch (urgency) {
             case NOW -> {
                 wantedNow = true;
                 LockSupport.unpark(thread);

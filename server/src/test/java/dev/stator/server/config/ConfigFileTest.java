@@ -145,11 +145,11 @@ class ConfigFileTest {
                 ConfigFile.parse(CLUSTER, FILE).node("beta", Optional.empty(), Optional.empty());
 
         assertThat(config.nodes())
-                .extracting(ClusterNode::name)
+                .extracting(NodeEntry::name)
                 .containsExactly("alpha", "beta", "gamma");
         assertThat(config.self())
                 .isEqualTo(
-                        new ClusterNode(
+                        new NodeEntry(
                                 "beta",
                                 "b",
                                 new Endpoint("127.0.0.2", 7400),
@@ -205,7 +205,7 @@ class ConfigFileTest {
                         .node("beta", Optional.of(Path.of("/mnt/d")), Optional.empty());
 
         assertThat(config.nodes())
-                .extracting(ClusterNode::dataDir)
+                .extracting(NodeEntry::dataDir)
                 .containsExactly(
                         Path.of("/var/lib/stator"),
                         Path.of("/mnt/d"),
@@ -225,7 +225,7 @@ class ConfigFileTest {
                         Optional.of(NodeRoles.of(NodeRole.LOG)));
 
         assertThat(ConfigFile.parse(text, FILE).node("beta", NodeFlags.NONE).nodes())
-                .extracting(ClusterNode::roles)
+                .extracting(NodeEntry::roles)
                 .containsExactly(
                         NodeRoles.of(NodeRole.ROUTER, NodeRole.MEMDS),
                         NodeRoles.of(NodeRole.STORAGE),

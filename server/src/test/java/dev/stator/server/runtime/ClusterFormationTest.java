@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.ClientAccess;
-import dev.stator.server.config.ClusterNode;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.NodeEntry;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.StartException;
 import dev.stator.storage.disk.DurableFile;
@@ -32,10 +32,10 @@ class ClusterFormationTest {
             new DurableFile(files.disk(), ClusterFormation.GENESIS_FILE)
                     .replace(new Genesis(UUID.randomUUID(), members).encode());
         }
-        List<ClusterNode> nodes = new ArrayList<>();
+        List<NodeEntry> nodes = new ArrayList<>();
         for (String name : List.of("renamed", "beta", "gamma")) {
             nodes.add(
-                    new ClusterNode(
+                    new NodeEntry(
                             name,
                             "zone-" + name,
                             new Endpoint("127.0.0.1", FreePorts.next()),

@@ -1,22 +1,20 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.wire.PartitionResponse;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.Address;
-import dev.stator.model.key.PlacementKey;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.StorageShard;
-import dev.stator.core.node.StoreView;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Limits;
@@ -34,8 +32,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -284,7 +284,7 @@ class ShardRunnerTest {
     @Test
     void aViewIsOfOneMomentWithItsPosition() throws Exception {
         store.write(List.of(BATCH));
-        StoreView view = runner.viewStore();
+        SnapshotView view = runner.viewStore();
         StoreWrite later = new StoreWrite.Put(KEY, new byte[] {7});
         store.write(List.of(new StoreBatch(GROUP.value(), 2, List.of(later), List.of())));
         CompletableFuture<byte[]> value = new CompletableFuture<>();

@@ -3,7 +3,7 @@ package dev.stator.server.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
@@ -122,7 +122,7 @@ class StoreLoopTest {
     /** Gives it the next write of one item, for which a client waits. */
     private void apply(long lsn) {
         give(lsn, new byte[] {(byte) lsn});
-        loop.hasten(Haste.NOW);
+        loop.hasten(Urgency.NOW);
     }
 
     private void give(long lsn, byte[] value) {
@@ -242,12 +242,12 @@ class StoreLoopTest {
     /** One that would else wait for ever. */
     @ParameterizedTest
     @EnumSource
-    void whoeverWaitsIsWaitedForNoLonger(Haste haste) throws Exception {
+    void whoeverWaitsIsWaitedForNoLonger(Urgency urgency) throws Exception {
         for (int lsn = 1; lsn <= 10; lsn++) {
             try (StoreLoop patient = loop(new SlowDisk(), Long.MAX_VALUE / 4)) {
                 patient.start();
                 give(patient, lsn, new byte[] {1});
-                patient.hasten(haste);
+                patient.hasten(urgency);
                 assertThat(next()).isEqualTo("applied " + lsn);
             }
         }

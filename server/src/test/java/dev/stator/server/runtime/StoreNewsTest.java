@@ -2,7 +2,7 @@ package dev.stator.server.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
@@ -140,7 +140,7 @@ class StoreNewsTest {
                 lsn++;
                 long applied = lsn;
                 loop.apply(0, batch(GROUP, lsn, 1 << 20));
-                loop.hasten(Haste.NOW);
+                loop.hasten(Urgency.NOW);
                 await(() -> watch.applied.getOrDefault(GROUP, 0L) == applied);
                 assertThat(lsn).isLessThan(100);
             }
@@ -168,7 +168,7 @@ class StoreNewsTest {
     void nothingIsToldOfAStoreThatFails() throws Exception {
         try (StoreLoop loop = started()) {
             loop.apply(0, batch(GROUP, 1, 10));
-            loop.hasten(Haste.SOON);
+            loop.hasten(Urgency.SOON);
             await(() -> watch.applied.getOrDefault(GROUP, 0L) == 1);
             store.close();
             loop.apply(0, batch(GROUP, 2, 10));

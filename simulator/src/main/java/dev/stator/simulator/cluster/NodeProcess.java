@@ -87,7 +87,7 @@ final class NodeProcess {
         }
         files.lastGroupLost()
                 .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
-        SharedWal opened = files.openWal(new Recovery());
+        SharedWal opened = files.openWal(new ReplayToShards());
         this.changes = files.openChanges();
         this.wal = new WalProcess(this, opened, shards.size(), new WalEvents());
         this.storeProcess = new StoreProcess(this, store, new StoreEvents());
@@ -128,7 +128,7 @@ final class NodeProcess {
         return tableNews;
     }
 
-    private final class Recovery implements WalVisitor {
+    private final class ReplayToShards implements WalVisitor {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {
             GroupId group = new GroupId(groupId);

@@ -5,10 +5,10 @@ import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.node.StorePosition;
-import dev.stator.core.node.StoreView;
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -25,6 +25,7 @@ import dev.stator.storage.changelog.ChangeVisitor;
 import dev.stator.storage.store.AppliedPosition;
 import dev.stator.storage.store.CorruptItemException;
 import dev.stator.storage.store.StoreReader;
+import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
@@ -391,10 +392,10 @@ final class ShardProcess implements ShardPort {
     }
 
     @Override
-    public StoreView viewStore() {
-        dev.stator.storage.store.StoreView view = process.store().view();
+    public SnapshotView viewStore() {
+        StoreView view = process.store().view();
         openViews++;
-        return new StoreView() {
+        return new SnapshotView() {
             @Override
             public StorePosition position(GroupId group) {
                 try {
@@ -450,8 +451,8 @@ final class ShardProcess implements ShardPort {
     }
 
     @Override
-    public void hastenStore(Haste haste) {
-        process.storeProcess().hasten(haste);
+    public void hastenStore(Urgency urgency) {
+        process.storeProcess().hasten(urgency);
     }
 
     @Override

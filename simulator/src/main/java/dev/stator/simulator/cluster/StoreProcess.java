@@ -1,6 +1,6 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.partition.PartitionHost.Haste;
+import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
@@ -100,8 +100,8 @@ final class StoreProcess {
     }
 
     /** Somebody waits for what was given so far. */
-    void hasten(Haste haste) {
-        if (haste == Haste.NOW && busy && !hastened) {
+    void hasten(Urgency urgency) {
+        if (urgency == Urgency.NOW && busy && !hastened) {
             hastened = true;
             planWork(HASTENED_NANOS);
         }

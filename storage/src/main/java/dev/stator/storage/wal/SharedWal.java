@@ -97,7 +97,7 @@ public final class SharedWal implements AutoCloseable {
     private boolean hasUnsyncedSyncPoint;
     private @Nullable IOException failure;
 
-    private SharedWal(Disk disk, UUID node, WalOptions options, Recovery.Result recovered)
+    private SharedWal(Disk disk, UUID node, WalOptions options, WalReplay.Result recovered)
             throws IOException {
         this.disk = disk;
         this.node = node;
@@ -107,7 +107,7 @@ public final class SharedWal implements AutoCloseable {
         this.recovery = recovered.report();
         this.oldest = recovered.firstSegment();
         this.space = SegmentWriter.WriteSpace.of(options);
-        Recovery.ActiveSegment last = recovered.active();
+        WalReplay.ActiveSegment last = recovered.active();
         this.active = writer(last.number(), last.end());
         this.syncedEnd = last.end();
         if (last.end() > last.syncPointEnd()) {
@@ -141,7 +141,7 @@ public final class SharedWal implements AutoCloseable {
      */
     public static SharedWal open(Disk disk, UUID node, WalOptions options, WalVisitor visitor)
             throws IOException {
-        return new SharedWal(disk, node, options, new Recovery(disk, node, visitor).run());
+        return new SharedWal(disk, node, options, new WalReplay(disk, node, visitor).run());
     }
 
     /** What opening the log found. */

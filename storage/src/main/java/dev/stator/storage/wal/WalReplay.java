@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * segment such that it can be appended to: everything that was replayed is durable, nothing else is
  * in it. {@link SharedWal} has the argument.
  */
-final class Recovery {
+final class WalReplay {
     private final Disk disk;
     private final UUID node;
     private final WalVisitor visitor;
@@ -40,7 +40,7 @@ final class Recovery {
     record Result(
             long firstSegment, ActiveSegment active, GroupSegments groups, WalRecovery report) {}
 
-    Recovery(Disk disk, UUID node, WalVisitor visitor) {
+    WalReplay(Disk disk, UUID node, WalVisitor visitor) {
         this.disk = disk;
         this.node = node;
         this.visitor = visitor;

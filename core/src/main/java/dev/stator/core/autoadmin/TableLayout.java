@@ -17,13 +17,13 @@ import java.util.List;
  * Gives identifiers, partitions and members to a table that has none, and to those of its global
  * secondary indexes that have none. An index has as many partitions as a table of its throughput.
  */
-final class Places {
+final class TableLayout {
     private final Placement placement;
     private final Counters first;
     private int tables;
     private int groups;
 
-    Places(Placement placement, Counters first) {
+    TableLayout(Placement placement, Counters first) {
         this.placement = placement;
         this.first = first;
     }

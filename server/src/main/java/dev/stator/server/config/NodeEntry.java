@@ -13,7 +13,7 @@ import java.nio.file.Path;
  * @param dataDir on its own host
  * @param rack within its zone; empty where none is declared
  */
-public record ClusterNode(
+public record NodeEntry(
         String name,
         String zone,
         Endpoint rpc,
@@ -22,13 +22,13 @@ public record ClusterNode(
         NodeRoles roles,
         String rack) {
     /** One with all roles, in no rack. */
-    public ClusterNode(String name, String zone, Endpoint rpc, Endpoint http, Path dataDir) {
+    public NodeEntry(String name, String zone, Endpoint rpc, Endpoint http, Path dataDir) {
         this(name, zone, rpc, http, dataDir, NodeRoles.ALL, "");
     }
 
     /** The same as the flags of its process want it. */
-    ClusterNode with(NodeFlags flags) {
-        return new ClusterNode(
+    NodeEntry with(NodeFlags flags) {
+        return new NodeEntry(
                 name,
                 zone,
                 rpc,

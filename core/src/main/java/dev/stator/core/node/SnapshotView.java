@@ -4,7 +4,7 @@ import dev.stator.replication.GroupId;
 import java.util.function.Consumer;
 
 /** The store as it was when the view was opened: positions and items go together. To be closed. */
-public interface StoreView {
+public interface SnapshotView {
 
     /** How far the group's log was applied. */
     StorePosition position(GroupId group);

@@ -21,7 +21,7 @@ import java.util.List;
  * The constraints that the service model declares, by member. Enumerations are listed in the order
  * in which the service's messages list them, which is not that of the model.
  */
-final class Members {
+final class MemberConstraints {
     /** A name; ARNs are told apart before, see {@link TableNames}. */
     static final StringMember TABLE_NAME = new StringMember("tableName", 3, 255, true);
 
@@ -142,5 +142,5 @@ final class Members {
     static final StringMember KMS_MASTER_KEY_ID =
             new StringMember("kMSMasterKeyId", 1, Integer.MAX_VALUE, false);
 
-    private Members() {}
+    private MemberConstraints() {}
 }
