@@ -2,17 +2,18 @@ package dev.stator.server.rpc;
 
 import dev.stator.server.rpc.Frames.BadFrameException;
 import dev.stator.server.rpc.Frames.Frame;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the parts of one long message at a time together. Owned by the event loop of its connection.
  */
 final class Assembly {
-    private static final byte[] NOTHING = {};
-
-    private byte[] parts = NOTHING;
-    private int size;
+    private final List<byte[]> parts = new ArrayList<>();
+private int size;
 
     /**
      * Takes a frame that carries a message or a part of one.
@@ -30,10 +31,9 @@ final class Assembly {
         if (frame.kind() == Frames.PART) {
             return null;
         }
-        byte[] message = Arrays.copyOf(parts, size);
-        parts = NOTHING;
-        size = 0;
-        return message;
+        ByteBuffer message = ByteBuffer.allocate(size); parts.forEach(message::put); parts.clear();
+size = 0;
+        return message.array();
     }
 
     private void append(byte[] content) {
@@ -42,12 +42,7 @@ final class Assembly {
             throw new BadFrameException(
                     "a message of more than " + Frames.MESSAGE_BYTES_MAX + " bytes");
         }
-        if (needed > parts.length) {
-            parts =
-                    Arrays.copyOf(
-                            parts, Math.clamp(parts.length * 2L, needed, Frames.MESSAGE_BYTES_MAX));
-        }
-        System.arraycopy(content, 0, parts, size, content.length);
-        size = needed;
+        if (content.length > 0) { parts.add(content); }
+size = needed;
     }
 }
