@@ -1,7 +1,7 @@
 package dev.stator.replication;
 
-import java.util.List;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What a leader knows of one other member. */

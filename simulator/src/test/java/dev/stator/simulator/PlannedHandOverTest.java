@@ -1,12 +1,12 @@
 package dev.stator.simulator;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
+import org.junit.jupiter.api.Test;
 
 /** A planned change of leader leaves a group without one for a moment only, and fails no write. */
 class PlannedHandOverTest {

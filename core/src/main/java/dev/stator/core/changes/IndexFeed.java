@@ -1,6 +1,5 @@
 package dev.stator.core.changes;
 
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.changes.Propagator.Lag;
 import dev.stator.core.format.ChangeRecord;
 import dev.stator.core.format.Command.Change;
@@ -10,6 +9,7 @@ import dev.stator.core.format.StoredItem;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.ScanEnd;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;

@@ -1,12 +1,12 @@
 package dev.stator.core.format;
 
-import dev.stator.model.key.KeyRange;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;

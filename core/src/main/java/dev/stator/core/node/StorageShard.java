@@ -1,6 +1,5 @@
 package dev.stator.core.node;
 
-import dev.stator.replication.GroupMessage;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.partition.ItemCache;
@@ -16,6 +15,7 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Leases;
 import dev.stator.replication.Limits;
 import dev.stator.replication.NodeId;
@@ -668,7 +668,7 @@ public final class StorageShard {
         }
     }
 
-    /** The replica is to settle its defect once the present event is done. */
+    /** The replica is to act on its defect once the present event is done. */
     void onDefect(HostedReplica replica) {
         defective.add(replica);
     }

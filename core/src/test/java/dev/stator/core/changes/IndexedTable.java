@@ -2,7 +2,6 @@ package dev.stator.core.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
@@ -13,6 +12,7 @@ import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.FeedPosition;

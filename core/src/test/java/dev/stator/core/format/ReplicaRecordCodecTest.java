@@ -2,9 +2,9 @@ package dev.stator.core.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.model.key.KeyRange;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexKeySchema;
 import dev.stator.model.table.IndexProjection;

@@ -1,10 +1,10 @@
 package dev.stator.core.node;
 
-import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.model.key.KeyRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.key.KeyRange;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;

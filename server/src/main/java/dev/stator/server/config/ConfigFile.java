@@ -214,8 +214,7 @@ public final class ConfigFile {
         return node;
     }
 
-    private static void refuseClash(
-            ConfigSection section, NodeEntry node, List<NodeEntry> before) {
+    private static void refuseClash(ConfigSection section, NodeEntry node, List<NodeEntry> before) {
         for (NodeEntry other : before) {
             if (other.name().equals(node.name())) {
                 throw section.refuse("name", "'" + node.name() + "' is the name of another node");

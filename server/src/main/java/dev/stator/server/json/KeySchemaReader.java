@@ -58,7 +58,8 @@ final class KeySchemaReader {
             RequestReader in, String path, Violations violations) {
         TypedName read = TypedName.read(in, "KeyType");
         MemberConstraints.KEY_ATTRIBUTE_NAME.checkRequired(path, read.name(), violations);
-        Optional<KeyType> known = MemberConstraints.KEY_TYPE.checkRequired(path, read.type(), violations);
+        Optional<KeyType> known =
+                MemberConstraints.KEY_TYPE.checkRequired(path, read.type(), violations);
         return new KeySchemaElement(read.nameOrEmpty(), known.orElse(KeyType.HASH));
     }
 
@@ -98,7 +99,8 @@ final class KeySchemaReader {
                 default -> in.skip();
             }
         }
-        Optional<ProjectionType> known = MemberConstraints.PROJECTION_TYPE.check(path, type, violations);
+        Optional<ProjectionType> known =
+                MemberConstraints.PROJECTION_TYPE.check(path, type, violations);
         checkNonKeyAttributes(nonKeyAttributes, path + ".nonKeyAttributes", violations);
         return new IndexProjection(known, Optional.ofNullable(nonKeyAttributes));
     }

@@ -117,7 +117,10 @@ final class LegacyReader {
             violations.addNull(path + ".comparisonOperator");
         }
         return new LegacyCondition(
-                MemberConstraints.COMPARISON_OPERATOR.find(operator).map(Choice::of).orElse(UNKNOWN_OPERATOR),
+                MemberConstraints.COMPARISON_OPERATOR
+                        .find(operator)
+                        .map(Choice::of)
+                        .orElse(UNKNOWN_OPERATOR),
                 Optional.ofNullable(list));
     }
 

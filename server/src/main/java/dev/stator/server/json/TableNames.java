@@ -52,7 +52,8 @@ final class TableNames {
     /** A key of RequestItems. */
     static void checkKey(String tableName, Violations violations) {
         if (!isArn(tableName) && !MemberConstraints.TABLE_NAME.isSatisfiedBy(tableName)) {
-            violations.add(tableName, "requestItems", MemberConstraints.TABLE_NAME.asMapKeyConstraint());
+            violations.add(
+                    tableName, "requestItems", MemberConstraints.TABLE_NAME.asMapKeyConstraint());
         }
     }
 

@@ -66,7 +66,8 @@ final class TableOptionsReader {
         }
         return new StreamSpecification(
                 Boolean.TRUE.equals(enabled),
-                MemberConstraints.STREAM_VIEW_TYPE.check("streamSpecification", viewType, violations));
+                MemberConstraints.STREAM_VIEW_TYPE.check(
+                        "streamSpecification", viewType, violations));
     }
 
     private static SseSpecification sse(RequestReader in, Violations violations) {
@@ -84,7 +85,8 @@ final class TableOptionsReader {
             }
         }
         if (keyId != null) {
-            MemberConstraints.KMS_MASTER_KEY_ID.checkRequired("sSESpecification", keyId, violations);
+            MemberConstraints.KMS_MASTER_KEY_ID.checkRequired(
+                    "sSESpecification", keyId, violations);
         }
         return new SseSpecification(
                 Optional.ofNullable(enabled),

@@ -69,8 +69,10 @@ final class WriteMembers {
         if (returnValues != null && MemberConstraints.RETURN_VALUES.find(returnValues).isEmpty()) {
             violations.add(BAD_RETURN_VALUES);
         }
-        MemberConstraints.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE.check(returnValuesOnFailure, violations);
-        MemberConstraints.RETURN_ITEM_COLLECTION_METRICS.check(returnItemCollectionMetrics, violations);
+        MemberConstraints.RETURN_VALUES_ON_CONDITION_CHECK_FAILURE.check(
+                returnValuesOnFailure, violations);
+        MemberConstraints.RETURN_ITEM_COLLECTION_METRICS.check(
+                returnItemCollectionMetrics, violations);
         MemberConstraints.RETURN_CONSUMED_CAPACITY.check(returnConsumedCapacity, violations);
         violations.addAll(nested);
         if (key == null) {

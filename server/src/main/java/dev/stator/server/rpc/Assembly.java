@@ -4,7 +4,6 @@ import dev.stator.server.rpc.Frames.BadFrameException;
 import dev.stator.server.rpc.Frames.Frame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Assembly {
     private final List<byte[]> parts = new ArrayList<>();
-private int size;
+    private int size;
 
     /**
      * Takes a frame that carries a message or a part of one.
@@ -31,8 +30,10 @@ private int size;
         if (frame.kind() == Frames.PART) {
             return null;
         }
-        ByteBuffer message = ByteBuffer.allocate(size); parts.forEach(message::put); parts.clear();
-size = 0;
+        ByteBuffer message = ByteBuffer.allocate(size);
+        parts.forEach(message::put);
+        parts.clear();
+        size = 0;
         return message.array();
     }
 
@@ -42,7 +43,9 @@ size = 0;
             throw new BadFrameException(
                     "a message of more than " + Frames.MESSAGE_BYTES_MAX + " bytes");
         }
-        if (content.length > 0) { parts.add(content); }
-size = needed;
+        if (content.length > 0) {
+            parts.add(content);
+        }
+        size = needed;
     }
 }

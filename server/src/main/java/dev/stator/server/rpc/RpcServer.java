@@ -1,6 +1,5 @@
 package dev.stator.server.rpc;
 
-import java.util.function.ObjIntConsumer;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
@@ -37,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.model.key.KeyRange;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
@@ -14,6 +13,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage.TableEntry;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;

@@ -1,7 +1,7 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.storage.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@ package dev.stator.storage.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.util.ArrayList;
