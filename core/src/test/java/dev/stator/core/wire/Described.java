@@ -35,7 +35,14 @@ final class Described {
                     PlacementKey.class);
     private static final Map<Class<?>, Set<String>> KINDS = new ConcurrentHashMap<>();
 
+    private static final Map<Class<?>, RecordComponent[]> COMPONENTS = new ConcurrentHashMap<>();
+
     private Described() {}
+
+    /** Reflection makes them anew for each call, which takes most of a test's time. */
+    static RecordComponent[] components(Class<?> record) {
+        return COMPONENTS.computeIfAbsent(record, Class::getRecordComponents);
+    }
 
     static String text(@Nullable Object value) {
         return switch (value) {
@@ -70,7 +77,7 @@ final class Described {
 
     private static String record(Object record) {
         StringBuilder text = new StringBuilder(name(record.getClass())).append("(");
-        for (RecordComponent component : record.getClass().getRecordComponents()) {
+        for (RecordComponent component : components(record.getClass())) {
             if (component.getType() == SecondaryIndex.Placement.class) {
                 continue; // An index that is asked for has no place yet.
             }

@@ -214,7 +214,7 @@ final class RandomMessages {
             List<Class<?>> preferred = permitted.stream().filter(this::leadsToWanted).toList();
             return value(pick(preferred.isEmpty() ? permitted : preferred));
         }
-        RecordComponent[] components = type.getRecordComponents();
+        RecordComponent[] components = Described.components(type);
         @Nullable Object[] values = new @Nullable Object[components.length];
         Class<?>[] types = new Class<?>[components.length];
         for (int i = 0; i < components.length; i++) {

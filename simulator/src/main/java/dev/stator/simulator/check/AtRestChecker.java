@@ -4,6 +4,7 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.node.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
@@ -165,7 +166,9 @@ public final class AtRestChecker {
                 if (node.isVoid(group) && cluster.keepsLogReplica(groups.get(group))) {
                     continue;
                 }
-                PartitionState state = PartitionState.decode(position.getValue().state());
+                if (new StorePosition(position.getValue().lsn(), position.getValue().state()).isVoid()) {
+   return Optional.of("the store of %s has a part of a snapshot of group %s".formatted(node.name(), group)); }
+ PartitionState state = PartitionState.decode(position.getValue().state());
                 if (state.records().bytes() > 0) {
                     return Optional.of(
                             "%s keeps %d bytes of change records of group %s"

@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,12 +53,14 @@ class SyncedLengthsTest {
                             .toList();
         }
         assertThat(appended).hasSizeGreaterThan(2);
+        Map<Path, Long> sizes = new HashMap<>();
         for (Path file : appended) {
-            long size = Files.size(file);
+            sizes.put(file, Files.size(file));
             Files.writeString(file, "under way", StandardOpenOption.APPEND);
-            SyncedLengths.loseUnsynced(store);
-            assertThat(file).hasSize(size);
         }
+        SyncedLengths.loseUnsynced(store);
+        sizes.forEach((file, size) -> assertThat(file).hasSize(size));
+        assertThat(store.resolve(SyncedLengths.NOTES)).as("names may come again").doesNotExist();
         try (RocksPartitionStore second = RocksPartitionStore.open(store, OPTIONS)) {
             assertThat(second.get(KEY)).isEqualTo(value);
         }
