@@ -46,7 +46,7 @@ final class Expiry {
      * For how many times as long as a round took no other one begins. Rounds take longer where
      * clients keep the node busy, so that most of the time is theirs.
      */
-    static final int PAUSES = 100;
+    static final int PAUSES = 150;
 
     /** For each such time that items are late, as much of the time again: a table must keep up. */
     static final long LATE_SECONDS = TimeUnit.MINUTES.toSeconds(30);
