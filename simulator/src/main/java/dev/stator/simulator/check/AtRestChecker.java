@@ -166,9 +166,13 @@ public final class AtRestChecker {
                 if (node.isVoid(group) && cluster.keepsLogReplica(groups.get(group))) {
                     continue;
                 }
-                if (new StorePosition(position.getValue().lsn(), position.getValue().state()).isVoid()) {
-   return Optional.of("the store of %s has a part of a snapshot of group %s".formatted(node.name(), group)); }
- PartitionState state = PartitionState.decode(position.getValue().state());
+                if (new StorePosition(position.getValue().lsn(), position.getValue().state())
+                        .isVoid()) {
+                    return Optional.of(
+                            "the store of %s has a part of a snapshot of group %s"
+                                    .formatted(node.name(), group));
+                }
+                PartitionState state = PartitionState.decode(position.getValue().state());
                 if (state.records().bytes() > 0) {
                     return Optional.of(
                             "%s keeps %d bytes of change records of group %s"
