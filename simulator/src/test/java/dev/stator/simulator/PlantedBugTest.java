@@ -39,26 +39,30 @@ class PlantedBugTest {
                 List.of(
                         PlantedBug.FORGET_PROMISES,
                         PlantedBug.FORGET_ACCEPTED,
-                        PlantedBug.RECOVER_SLOT_BY_SLOT,
+                        PlantedBug.VOTE_TWICE,
+                        PlantedBug.READ_IN_ONE_ROUND,
                         PlantedBug.RENEW_WITHDRAWN_LEASE,
                         PlantedBug.FORGET_LOST_CHANGES)) {
             searches.put(bug, Search.anyFaults(2, 60));
         }
-        searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(3, 60));
-        searches.put(PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, Search.anyFaults(4, 60));
+        searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(4, 60));
+        searches.put(PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, Search.anyFaults(5, 60));
         searches.put(PlantedBug.TRUST_EXPIRED_LEASE, Search.anyFaults(4, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
-        searches.put(PlantedBug.CUT_UNFLUSHED_LOG, Search.anyFaults(114, 30));
-        searches.put(PlantedBug.SERVE_EVENTUAL_FOR_EVER, Search.anyFaults(121, 30));
+        searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(4, 60));
         // Some need a turn of events that only some faults bring about.
+        searches.put(PlantedBug.CUT_UNFLUSHED_LOG, new Search(33, 60, List.of(Fault.CRASH)));
+        searches.put(
+                PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));
+        searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(2, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SKIP_FRAME_CHECKSUM, new Search(1, 5, List.of(Fault.CORRUPT)));
         searches.put(PlantedBug.NO_SILENCE_AFTER_RESTART, new Search(4, 30, List.of(Fault.HUNT)));
-        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(1, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(2, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(2, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(3, 30, List.of(Fault.HUNT)));
         searches.put(
                 PlantedBug.RESTORED_DISK_VOTES,
-                new Search(56, 25, List.of(Fault.DAMAGE, Fault.CRASH)));
+                new Search(11, 60, List.of(Fault.DAMAGE, Fault.CRASH)));
         searches.put(
                 PlantedBug.READ_CLOCK_ONCE_PER_BATCH,
                 new Search(63, 30, List.of(Fault.HUNT, Fault.PAUSE)));

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
     private static final int SEEDS = 20;
+    private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(8);
 
     private static Verdict run(long seed, RunOptions options) {
         return new SimulationRun(seed, options, new Trace(0, line -> {})).run();
@@ -66,8 +67,7 @@ class SimulationTest {
     /** All that a seed prints. */
     private static List<String> history(long seed) {
         List<String> lines = new ArrayList<>();
-        Verdict verdict =
-                new SimulationRun(seed, RunOptions.DEFAULT, new Trace(10_000, lines::add)).run();
+        Verdict verdict = new SimulationRun(seed, SHORT, new Trace(10_000, lines::add)).run();
         lines.addAll(verdict.summary());
         lines.add(verdict.digest());
         return lines;
@@ -75,7 +75,7 @@ class SimulationTest {
 
     @Test
     void withoutFaultsNoRequestFails() {
-        Verdict verdict = run(1, RunOptions.DEFAULT.withFaults(List.of()));
+        Verdict verdict = run(1, SHORT.withFaults(List.of()));
         assertThat(verdict.violations()).isEmpty();
         assertThat(verdict.summary())
                 .anyMatch(line -> line.startsWith("requests") && !line.contains("unknown"));

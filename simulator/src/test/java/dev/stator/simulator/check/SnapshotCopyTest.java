@@ -180,13 +180,14 @@ class SnapshotCopyTest {
 
         private void writeUntil(BooleanSupplier done) {
             runUntil(() -> {
-                write(random.nextInt(ITEMS));
+                // The row that is copied last changes most often.
+                write(random.nextInt(3) == 0 ? ITEMS - 1 : random.nextInt(ITEMS));
                 return done.getAsBoolean();
             });
         }
 
         private void write(int item) {
-            ItemKey key = new ItemKey(TABLE, "all", "item" + item);
+            ItemKey key = new ItemKey(TABLE, "all", "item%03d".formatted(item));
             ItemImage image = ItemImage.of(OptionalLong.of(++writes), OptionalLong.empty());
             PutItemRequest put =
                     new PutItemRequest(
