@@ -19,7 +19,7 @@ import tools.jackson.core.JsonGenerator;
 final class CreateTableCodec {
     private static final int KEY_LENGTH_MAX = 2;
 
-    /** MemberConstraints of the service model that the request record has no shape for. */
+    /** Members of the service model that the request record has no shape for. */
     private static final List<String> OTHER_MEMBERS =
             List.of("GlobalTableSourceArn", "GlobalTableSettingsReplicationMode", "VectorIndexes");
 

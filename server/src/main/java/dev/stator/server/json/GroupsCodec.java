@@ -60,7 +60,7 @@ final class GroupsCodec {
             out.writeStringProperty("Group", Long.toUnsignedString(group.group()));
             out.writeStringProperty("Table", group.table());
             out.writeStringProperty("Leader", group.leader());
-            out.writeArrayPropertyStart("MemberConstraints");
+            out.writeArrayPropertyStart("Members");
             for (MemberReport member : group.members()) {
                 out.writeStartObject();
                 out.writeStringProperty("Node", member.node());

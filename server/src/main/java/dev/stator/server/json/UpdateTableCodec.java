@@ -14,7 +14,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** UpdateTable. */
 final class UpdateTableCodec {
-    /** MemberConstraints of the service model that the request record has no shape for. */
+    /** Members of the service model that the request record has no shape for. */
     private static final List<String> OTHER_MEMBERS =
             List.of(
                     "MultiRegionConsistency",
