@@ -25,17 +25,16 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
 
 /**
- * Data directories of released versions open whole. There is an archive for each format: of the
- * first release, of the ones before members of groups could change and before nodes could join, and
- * of the one that followed. All tables but the first have a stream. Half of the items were flushed
- * by an orderly stop, the others are in the logs alone, as the process was killed.
+ * Data directories of released versions open whole. There is an archive for each feature level. All
+ * tables but the first have a stream. Half of the items were flushed by an orderly stop, the others
+ * are in the logs alone, as the process was killed.
  */
 class ReleasedDirectoryTest {
     private static final String TABLE = "released";
     private static final int ITEMS = 40;
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-2", "format-3", "format-4"})
+    @ValueSource(strings = {"format-1", "format-2", "format-3", "format-4", "format-5"})
     void everyItemIsThere(String format, @TempDir Path directory) throws Exception {
         unpack("/released/" + format + ".zip", directory);
         List<Map<String, AttributeValue>> written =
