@@ -61,6 +61,13 @@ class DrainedNodeTest {
                             admin(cluster, "drain", "gamma").matches("(?s).*gamma +g +drain.*"));
             await().atMost(PATIENCE)
                     .until(() -> admin(cluster, "nodes").matches("(?s).*gamma +g +drained +0 .*"));
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            admin(cluster, "groups")
+                                    .matches(
+                                            "(?s).*\\n\\d+ +"
+                                                    + TABLE.name()
+                                                    + " +\\w+ +[^\\n]*alpha.*"));
             assertThat(admin(cluster, "drain", "alpha")).contains("nodes in 2 zones");
             assertThat(admin(cluster, "remove", "gamma")).doesNotContain("gamma");
             assertThat(cluster.ends("gamma")).isTrue();
