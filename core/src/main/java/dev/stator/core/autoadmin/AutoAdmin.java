@@ -145,7 +145,7 @@ public final class AutoAdmin {
         /** Something has become of nodes or groups, for whoever reads the log. */
         default void happened(String event) {}
 
-        /** A group that this node leads has had another leader, or other members, until now. */
+        /** A group that this node leads has a new leader, or new members. */
         default void groupChanged(GroupRoute before, GroupRoute after) {}
 
         /** How full and how busy this node is. */
