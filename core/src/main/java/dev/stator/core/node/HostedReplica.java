@@ -11,6 +11,7 @@ import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.partition.UnappliableEntryException;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;

@@ -1,8 +1,11 @@
 package dev.stator.core.node;
 
+import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.StreamEntry;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
@@ -26,6 +29,8 @@ final class LoggedReplicas {
      * well, and what stood before them went with an old segment of the log.
      */
     private final SequencedSet<GroupId> unintroduced = new LinkedHashSet<>();
+
+    private Map<Long, Long> keptLsns = Map.of();
 
     /** A replica that the log has. */
     record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable) {}
@@ -59,6 +64,10 @@ final class LoggedReplicas {
         }
     }
 
+    void changeLogEndsAt(Map<Long, Long> lastLsns) {
+        keptLsns = lastLsns;
+    }
+
     /** To be called once the log was replayed to its end. */
     void checkIntroduced() {
         Invariants.check(
@@ -81,6 +90,7 @@ final class LoggedReplicas {
     void clear() {
         replicas.clear();
         dropped.clear();
+        keptLsns = Map.of();
     }
 
     /** Says up to where each group's entries may be missing in the change log. */
@@ -111,17 +121,32 @@ final class LoggedReplicas {
     }
 
     private boolean completeChanges(GroupId group, RecoveredReplica log, StorePosition position) {
-        if (position.isAheadOf(log)) {
+        if (isAhead(position, log)) {
             port.logBegins(group, position.appliedLsn());
             return true;
         }
         boolean lacked = false;
-        for (LogEntry entry : log.entries(position.loggedLsn(), position.appliedLsn())) {
+        long keptLsn = keptLsns.getOrDefault(group.value(), 0L);
+        for (LogEntry entry : log.entries(keptLsn, position.appliedLsn())) {
             if (StreamEntry.in(entry).isPresent()) {
                 port.keepInLog(group, entry);
                 lacked = true;
             }
         }
         return lacked;
+    }
+
+    /** Whether the store has changes for a stream that the replica's log has lost. */
+    private static boolean isAhead(StorePosition position, RecoveredReplica log) {
+        if (position.appliedLsn() == 0 || position.isVoid()) {
+            return false;
+        }
+        try {
+            PartitionState known = PartitionState.decode(position.state());
+            return known.records().ownRows()
+                    && !log.reaches(position.appliedLsn(), known.appliedBallot());
+        } catch (MalformedEncodingException e) {
+            return false; // The replica finds out, and gets a snapshot.
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.stator.core.node;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
@@ -40,7 +41,7 @@ final class SnapshotReceiver {
     /** What the store holds at the start. */
     void start(Map<Long, StorePosition> positions) {
         positions.forEach((group, position) -> {
-            SnapshotCursor cursor = position.cursor();
+            SnapshotCursor cursor = SnapshotCursor.at(position);
             if (!cursor.isStart()) {
                 found.put(new GroupId(group), cursor);
             }

@@ -5,6 +5,7 @@ import dev.stator.core.partition.LogReplay;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.SnapshotCursor;

@@ -1,5 +1,6 @@
 package dev.stator.core.node;
 
+import dev.stator.core.store.StorePosition;
 import dev.stator.replication.GroupId;
 import java.util.function.Consumer;
 

@@ -3,6 +3,7 @@ package dev.stator.core.node;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -165,7 +166,7 @@ final class SnapshotWriter {
 
     private void store(SnapshotCursor to, List<RangeDelete> deletes, List<StoreWrite> writes) {
         stored = to;
-        apply(StorePosition.voidAt(to), deletes, writes);
+        apply(to.asPosition(), deletes, writes);
     }
 
     private void apply(StorePosition at, List<RangeDelete> deletes, List<StoreWrite> writes) {

@@ -4,6 +4,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -192,6 +193,11 @@ public final class StorageShard {
      */
     public void markLostChanges(Map<Long, StorePosition> positions) {
         logged.markLostChanges(positions);
+    }
+
+    /** Before the {@link #start}: the last LSN that the node's change log has of each group. */
+    public void changeLogEndsAt(Map<Long, Long> lastLsns) {
+        logged.changeLogEndsAt(lastLsns);
     }
 
     /**

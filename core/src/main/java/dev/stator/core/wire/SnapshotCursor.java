@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import java.util.Arrays;
@@ -40,5 +42,27 @@ public record SnapshotCursor(byte[] key, long lsn, byte[] state) {
     @Override
     public int hashCode() {
         return 31 * Long.hashCode(lsn) + Arrays.hashCode(key);
+    }
+
+    /**
+     * The position of a store that has a snapshot up to here. Where the key is too long to be kept,
+     * a start finds nothing to go on from.
+     */
+    public StorePosition asPosition() {
+        BinaryWriter writer = new BinaryWriter();
+        writer.writeRaw(StorePosition.VOID.state());
+        write(writer);
+        return isStart() || writer.size() > StoreBatch.STATE_BYTES_MAX
+                ? StorePosition.VOID
+                : new StorePosition(0, writer.toByteArray());
+    }
+
+    /** How much of a snapshot a store has. */
+    public static SnapshotCursor at(StorePosition position) {
+        byte[] state = position.state();
+        int from = StorePosition.VOID.state().length;
+        return position.isVoid() && state.length > from
+                ? read(new BinaryReader(state, from, state.length))
+                : START;
     }
 }

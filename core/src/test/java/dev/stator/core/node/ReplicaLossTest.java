@@ -10,6 +10,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;

@@ -4,6 +4,7 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;

@@ -180,7 +180,7 @@ class SnapshotReceivingTest extends ShardFixture {
                 new ReplicaRecord.Dropped(
                         replica(A, B, C), Optional.of(ReplicaRecord.Left.NOTHING));
         shard.recover(GROUP, ReplicaRecordCodec.encode(tombstone));
-        shard.start(Map.of(GROUP.value(), StorePosition.voidAt(cursor(2))), 0);
+        shard.start(Map.of(GROUP.value(), cursor(2).asPosition()), 0);
     }
 
     private void letPartsExpire() {

@@ -2,8 +2,8 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
-import dev.stator.core.node.StorePosition;
 import dev.stator.core.routing.RouterLimits;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -273,7 +273,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     /** Before the change log is given what the WAL has of the rest. */
     private ChangeLog mendChanges() throws IOException {
-        Map<Long, StorePosition> positions = StorePositions.of(store, changes);
+        Map<Long, StorePosition> positions = store.appliedPositions();
         shards.forEach(shard -> shard.markLostChanges(positions));
         changes.mend();
         return changes;
@@ -299,7 +299,9 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         log.start();
         storeLoop.start();
         control.start();
-        Map<Long, StorePosition> positions = StorePositions.of(store, changes);
+        Map<Long, StorePosition> positions = store.appliedPositions();
+        Map<Long, Long> keptLsns = changes.lastLsns();
+        shards.forEach(shard -> shard.changeLogEndsAt(keptLsns));
         for (int i = 0; i < shards.size(); i++) {
             Optional<ReplicaDescriptor> system =
                     Optional.of(systemReplica())

@@ -6,9 +6,9 @@ import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.StorageShard;
-import dev.stator.core.node.StorePosition;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -129,6 +130,10 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
 
     void markLostChanges(Map<Long, StorePosition> positions) {
         shard.markLostChanges(positions);
+    }
+
+    void changeLogEndsAt(Map<Long, Long> lastLsns) {
+        shard.changeLogEndsAt(lastLsns);
     }
 
     void start(Map<Long, StorePosition> positions, Optional<ReplicaDescriptor> systemReplica) {
@@ -374,7 +379,12 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
         return new SnapshotView() {
             @Override
             public StorePosition position(GroupId group) {
-                return StorePositions.of(view, group);
+                try {
+                    return Objects.requireNonNullElse(
+                            view.position(group.value()), StorePosition.NONE);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
             }
 
             @Override

@@ -2,11 +2,11 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.changelog.ChangeLog;
-import dev.stator.storage.store.AppliedPosition;
 import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.PendingBatches;
@@ -561,8 +561,8 @@ final class StoreLoop implements AutoCloseable {
             Map<Long, Long> lsns = new TreeMap<>();
             CorruptStoreException found = null;
             try {
-                SortedMap<Long, AppliedPosition> positions = store.flush();
-                positions.forEach((group, position) -> lsns.put(group, position.lsn()));
+                SortedMap<Long, StorePosition> positions = store.flush();
+                positions.forEach((group, position) -> lsns.put(group, position.appliedLsn()));
                 if (store.wasReplaced() && isWhole(positions.values())) {
                     store.whole();
                 }
@@ -586,8 +586,8 @@ final class StoreLoop implements AutoCloseable {
         }
     }
 
-    private static boolean isWhole(Collection<AppliedPosition> positions) {
-        return positions.stream().noneMatch(each -> StorePositions.convert(each).isVoid());
+    private static boolean isWhole(Collection<StorePosition> positions) {
+        return positions.stream().noneMatch(StorePosition::isVoid);
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.Ballot;
@@ -15,7 +16,6 @@ import dev.stator.storage.changelog.ChangeLogOptions;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.SimulatedDisk;
-import dev.stator.storage.store.AppliedPosition;
 import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.ItemVisitor;
 import dev.stator.storage.store.MemoryPartitionStore;
@@ -388,9 +388,9 @@ class StoreLoopTest {
         volatile boolean closedWhileFlushing;
 
         @Override
-        public SortedMap<Long, AppliedPosition> flush() throws IOException {
+        public SortedMap<Long, StorePosition> flush() throws IOException {
             flushing = true;
-            SortedMap<Long, AppliedPosition> flushed = memory.flush();
+            SortedMap<Long, StorePosition> flushed = memory.flush();
             begun.release();
             flushes.acquireUninterruptibly();
             flushing = false;
@@ -438,7 +438,7 @@ class StoreLoopTest {
         }
 
         @Override
-        public SortedMap<Long, AppliedPosition> appliedPositions() {
+        public SortedMap<Long, StorePosition> appliedPositions() {
             return memory.appliedPositions();
         }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
-import dev.stator.storage.store.AppliedPosition;
 import dev.stator.storage.store.MemoryPartitionStore;
 import java.util.List;
 import java.util.Map;
@@ -45,14 +45,14 @@ class StoreNewsTest {
 
         @Override
         public void applied(int shard, Map<GroupId, Long> lsns) {
-            SortedMap<Long, AppliedPosition> inStore = store.appliedPositions();
+            SortedMap<Long, StorePosition> inStore = store.appliedPositions();
             lsns.forEach((group, lsn) -> check("applied", inStore, group.value(), lsn));
             applied.putAll(lsns);
         }
 
         @Override
         public void flushed(Map<Long, Long> lsns) {
-            SortedMap<Long, AppliedPosition> durable = store.copyOfDurable().appliedPositions();
+            SortedMap<Long, StorePosition> durable = store.copyOfDurable().appliedPositions();
             lsns.forEach((group, lsn) -> check("flushed", durable, group, lsn));
             flushed.putAll(lsns);
             flushes.incrementAndGet();
@@ -64,9 +64,9 @@ class StoreNewsTest {
         }
 
         private void check(
-                String what, SortedMap<Long, AppliedPosition> found, long group, long lsn) {
-            AppliedPosition position = found.get(group);
-            if (position == null || position.lsn() < lsn) {
+                String what, SortedMap<Long, StorePosition> found, long group, long lsn) {
+            StorePosition position = found.get(group);
+            if (position == null || position.appliedLsn() < lsn) {
                 lies.add(what + " " + lsn + " of " + group + ", but it is at " + position);
             }
         }
@@ -118,7 +118,7 @@ class StoreNewsTest {
             for (long round = 1; round <= 20; round++) {
                 long lsn = round;
                 CountDownLatch done = new CountDownLatch(1);
-                SortedMap<Long, AppliedPosition> durable = new TreeMap<>();
+                SortedMap<Long, StorePosition> durable = new TreeMap<>();
                 loop.apply(0, batch(GROUP, lsn, 10));
                 loop.flush(() -> {
                     durable.putAll(store.copyOfDurable().appliedPositions());

@@ -4,7 +4,7 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.StorePosition;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
@@ -17,7 +17,6 @@ import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.storage.store.AppliedPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -155,7 +154,7 @@ public final class AtRestChecker {
             if (node.damaged()) {
                 continue;
             }
-            for (Map.Entry<Long, AppliedPosition> position :
+            for (Map.Entry<Long, StorePosition> position :
                     node.store().appliedPositions().entrySet()) {
                 GroupId group = new GroupId(position.getKey());
                 if (!groups.containsKey(group)) {
@@ -166,8 +165,7 @@ public final class AtRestChecker {
                 if (node.isVoid(group) && cluster.keepsLogReplica(groups.get(group))) {
                     continue;
                 }
-                if (new StorePosition(position.getValue().lsn(), position.getValue().state())
-                        .isVoid()) {
+                if (position.getValue().isVoid()) {
                     return Optional.of(
                             "the store of %s has a part of a snapshot of group %s"
                                     .formatted(node.name(), group));

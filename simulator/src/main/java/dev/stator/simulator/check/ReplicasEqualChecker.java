@@ -2,13 +2,13 @@ package dev.stator.simulator.check;
 
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.storage.store.AppliedPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -93,8 +93,8 @@ public final class ReplicasEqualChecker {
     }
 
     private static long appliedLsn(SimulatedNode node, ReplicaDescriptor group) {
-        AppliedPosition position = node.store().appliedPositions().get(group.group().value());
-        return position == null ? 0 : position.lsn();
+        StorePosition position = node.store().appliedPositions().get(group.group().value());
+        return position == null ? 0 : position.appliedLsn();
     }
 
     public void check(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
@@ -126,7 +126,7 @@ public final class ReplicasEqualChecker {
 
     /** Null where damage is in the way that nobody has met yet. */
     private @Nullable Content content(SimulatedNode node, ReplicaDescriptor group) {
-        AppliedPosition position = node.store().appliedPositions().get(group.group().value());
+        StorePosition position = node.store().appliedPositions().get(group.group().value());
         long[] countAndDigest = new long[2];
         try {
             for (StoreRange range : StoreKey.allOf(group)) {
@@ -147,7 +147,7 @@ public final class ReplicasEqualChecker {
             violations.add(NAME, "the store of " + node.name() + " cannot be read: " + e);
         }
         return new Content(
-                position == null ? 0 : position.lsn(),
+                position == null ? 0 : position.appliedLsn(),
                 position == null ? 0 : Arrays.hashCode(position.state()),
                 countAndDigest[0],
                 countAndDigest[1]);

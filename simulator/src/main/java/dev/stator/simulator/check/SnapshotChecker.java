@@ -2,11 +2,11 @@ package dev.stator.simulator.check;
 
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.storage.store.AppliedPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,8 +62,8 @@ final class SnapshotChecker {
 
     /** The store has the last batch of a snapshot, and nothing later of that group. */
     void filled(SimulatedNode node, GroupId group) {
-        AppliedPosition position = node.store().appliedPositions().get(group.value());
-        if (position == null || position.lsn() == 0) {
+        StorePosition position = node.store().appliedPositions().get(group.value());
+        if (position == null || position.appliedLsn() == 0) {
             return; // The replica or the store was given up meanwhile.
         }
         NavigableMap<byte[], Integer> found = new TreeMap<>(Arrays::compareUnsigned);
@@ -77,11 +77,11 @@ final class SnapshotChecker {
         } catch (IOException e) {
             return; // Damage, which the replica will meet.
         }
-        if (!found.equals(rowsAt(group, position.lsn()))) {
+        if (!found.equals(rowsAt(group, position.appliedLsn()))) {
             violations.add(
                     NAME,
                     "the snapshot of group %s on %s is not what the log has made up to LSN %d"
-                            .formatted(group, node.name(), position.lsn()));
+                            .formatted(group, node.name(), position.appliedLsn()));
         }
     }
 

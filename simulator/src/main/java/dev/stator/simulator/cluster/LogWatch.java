@@ -2,7 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
-import dev.stator.core.node.StorePosition;
+import dev.stator.core.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import dev.stator.simulator.engine.RareEvent;

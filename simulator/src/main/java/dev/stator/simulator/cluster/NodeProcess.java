@@ -3,7 +3,7 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
-import dev.stator.core.node.StorePosition;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -173,19 +172,18 @@ final class NodeProcess {
     /** Starts to take part in the cluster. */
     void start() {
         started = true;
-        Map<Long, StorePosition> positions = new TreeMap<>();
-        Map<Long, Long> logged = changes.lastLsns();
-        store.appliedPositions()
-                .forEach((group, position) -> {
-                    long loggedLsn = logged.getOrDefault(group, 0L);
-                    positions.put(
-                            group, new StorePosition(position.lsn(), position.state(), loggedLsn));
-                    if (position.lsn() == 0) {
-                        node.simulation().happened(RareEvent.SNAPSHOT_INTERRUPTED);
-                    }
-                });
+        Map<Long, StorePosition> positions = store.appliedPositions();
+        for (StorePosition position : positions.values()) {
+            if (position.appliedLsn() == 0) {
+                node.simulation().happened(RareEvent.SNAPSHOT_INTERRUPTED);
+            }
+        }
+        Map<Long, Long> keptLsns = changes.lastLsns();
         for (ShardProcess shard : shards) {
-            shard.start(positions, shard == shardOf(GroupId.SYSTEM) && node.beganSystemGroup());
+            shard.start(
+                    positions,
+                    keptLsns,
+                    shard == shardOf(GroupId.SYSTEM) && node.beganSystemGroup());
             shard.know(node.known().nodes());
         }
         admin.start();

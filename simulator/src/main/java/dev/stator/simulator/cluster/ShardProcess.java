@@ -7,9 +7,9 @@ import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.StorageShard;
-import dev.stator.core.node.StorePosition;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
@@ -22,7 +22,6 @@ import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.plant.ShardGate;
 import dev.stator.simulator.plant.ShardPlant;
 import dev.stator.storage.changelog.ChangeVisitor;
-import dev.stator.storage.store.AppliedPosition;
 import dev.stator.storage.store.CorruptItemException;
 import dev.stator.storage.store.StoreReader;
 import dev.stator.storage.store.StoreView;
@@ -135,9 +134,13 @@ final class ShardProcess implements ShardPort {
         event(_ -> shard.onNodes(nodes));
     }
 
-    void start(Map<Long, StorePosition> positions, boolean hostsSystemGroup) {
+    void start(
+            Map<Long, StorePosition> positions,
+            Map<Long, Long> keptLsns,
+            boolean hostsSystemGroup) {
         log.started(positions);
         event(now -> {
+            shard.changeLogEndsAt(keptLsns);
             shard.start(positions, now);
             watch.started(this::status);
             if (hostsSystemGroup) {
@@ -399,10 +402,8 @@ final class ShardProcess implements ShardPort {
             @Override
             public StorePosition position(GroupId group) {
                 try {
-                    AppliedPosition position = view.position(group.value());
-                    return position == null
-                            ? StorePosition.NONE
-                            : new StorePosition(position.lsn(), position.state());
+                    StorePosition position = view.position(group.value());
+                    return position == null ? StorePosition.NONE : position;
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }

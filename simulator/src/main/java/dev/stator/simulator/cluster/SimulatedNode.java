@@ -4,6 +4,7 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -28,7 +29,6 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.SimulatedDisk;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
-import dev.stator.storage.store.AppliedPosition;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.wal.CorruptWalException;
 import java.io.IOException;
@@ -211,8 +211,8 @@ public final class SimulatedNode {
 
     /** Whether the store has given up a replica's content, for a snapshot that is not whole yet. */
     public boolean isVoid(GroupId group) {
-        AppliedPosition position = store.appliedPositions().get(group.value());
-        return position != null && position.lsn() == 0;
+        StorePosition position = store.appliedPositions().get(group.value());
+        return position != null && position.appliedLsn() == 0;
     }
 
     /** What the node's replicas are doing; nothing where it is down. */

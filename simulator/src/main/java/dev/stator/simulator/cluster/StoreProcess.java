@@ -214,7 +214,8 @@ final class StoreProcess {
         List<Runnable> askedFor = List.copyOf(flushesAskedFor);
         flushesAskedFor.clear();
         Map<Long, Long> lsns = new TreeMap<>();
-        store.appliedPositions().forEach((group, position) -> lsns.put(group, position.lsn()));
+        store.appliedPositions()
+                .forEach((group, position) -> lsns.put(group, position.appliedLsn()));
         process.after(
                 process.node().conditions().sync().draw(random), () -> endFlush(lsns, askedFor));
     }

@@ -2,6 +2,7 @@ package dev.stator.storage.store;
 
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
@@ -57,8 +58,8 @@ public final class MemoryPartitionStore implements PartitionStore {
             return changed;
         }
 
-        SortedMap<Long, AppliedPosition> appliedPositions() throws CorruptItemException {
-            SortedMap<Long, AppliedPosition> found = new TreeMap<>();
+        SortedMap<Long, StorePosition> appliedPositions() throws CorruptItemException {
+            SortedMap<Long, StorePosition> found = new TreeMap<>();
             positions.<CorruptItemException>forEach((key, stored) -> {
                 found.put(StoredPosition.groupId(key), StoredPosition.read(key, stored));
                 return true;
@@ -222,7 +223,7 @@ public final class MemoryPartitionStore implements PartitionStore {
     }
 
     @Override
-    public SortedMap<Long, AppliedPosition> appliedPositions() {
+    public SortedMap<Long, StorePosition> appliedPositions() {
         try {
             return current.appliedPositions();
         } catch (CorruptItemException e) {
@@ -231,7 +232,7 @@ public final class MemoryPartitionStore implements PartitionStore {
     }
 
     @Override
-    public synchronized SortedMap<Long, AppliedPosition> flush() throws IOException {
+    public synchronized SortedMap<Long, StorePosition> flush() throws IOException {
         guard.enter();
         try {
             durable = current;
@@ -283,7 +284,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         }
 
         @Override
-        public @Nullable AppliedPosition position(long groupId) throws IOException {
+        public @Nullable StorePosition position(long groupId) throws IOException {
             viewGuard.enter();
             try {
                 byte[] key = StoredPosition.key(groupId);

@@ -1,6 +1,7 @@
 package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
@@ -47,13 +48,13 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
     /**
      * The position of every group: after opening, the durable ones; later, what was written last.
      */
-    SortedMap<Long, AppliedPosition> appliedPositions();
+    SortedMap<Long, StorePosition> appliedPositions();
 
     /**
      * Makes durable everything written before the call, and returns the positions that are durable
      * now. Takes as long as writing the content of memory takes; meant for a thread of its own.
      */
-    SortedMap<Long, AppliedPosition> flush() throws IOException;
+    SortedMap<Long, StorePosition> flush() throws IOException;
 
     /** Begins a file; nothing is written yet. */
     StoreFile newFile();

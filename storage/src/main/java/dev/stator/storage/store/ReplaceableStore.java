@@ -1,6 +1,7 @@
 package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.storage.disk.FileDisk;
 import java.io.IOException;
@@ -210,7 +211,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
-    public SortedMap<Long, AppliedPosition> appliedPositions() {
+    public SortedMap<Long, StorePosition> appliedPositions() {
         try {
             return enter().appliedPositions();
         } finally {
@@ -219,7 +220,7 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
-    public SortedMap<Long, AppliedPosition> flush() throws IOException {
+    public SortedMap<Long, StorePosition> flush() throws IOException {
         try {
             return enter().flush();
         } finally {

@@ -2,6 +2,7 @@ package dev.stator.storage.store;
 
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.storage.disk.FileDisk;
@@ -67,7 +68,7 @@ public final class RocksPartitionStore implements PartitionStore {
     private final ReadOptions reads = new ReadOptions();
     private final ReadOptions memoryReads =
             new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
-    private final ConcurrentSkipListMap<Long, AppliedPosition> positions =
+    private final ConcurrentSkipListMap<Long, StorePosition> positions =
             new ConcurrentSkipListMap<>();
 
     private RocksPartitionStore(
@@ -145,7 +146,7 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     private void readPositions() throws IOException {
-        SortedMap<Long, AppliedPosition> found = new TreeMap<>();
+        SortedMap<Long, StorePosition> found = new TreeMap<>();
         try (RocksIterator iterator = db.newIterator(positionsFamily, reads)) {
             for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
                 byte[] key = iterator.key();
@@ -182,7 +183,7 @@ public final class RocksPartitionStore implements PartitionStore {
                 positions.remove(batch.groupId());
             } else {
                 positions.put(
-                        batch.groupId(), new AppliedPosition(batch.appliedLsn(), batch.state()));
+                        batch.groupId(), new StorePosition(batch.appliedLsn(), batch.state()));
             }
         }
     }
@@ -345,15 +346,15 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
-    public SortedMap<Long, AppliedPosition> appliedPositions() {
+    public SortedMap<Long, StorePosition> appliedPositions() {
         return new TreeMap<>(positions);
     }
 
     @Override
-    public SortedMap<Long, AppliedPosition> flush() throws IOException {
+    public SortedMap<Long, StorePosition> flush() throws IOException {
         guard.enter();
         try {
-            SortedMap<Long, AppliedPosition> flushed = appliedPositions();
+            SortedMap<Long, StorePosition> flushed = appliedPositions();
             flushFamilies();
             return flushed;
         } finally {
@@ -492,7 +493,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
 
         @Override
-        public @Nullable AppliedPosition position(long groupId) throws IOException {
+        public @Nullable StorePosition position(long groupId) throws IOException {
             viewGuard.enter();
             try {
                 byte[] key = StoredPosition.key(groupId);

@@ -1,5 +1,6 @@
 package dev.stator.storage.store;
 
+import dev.stator.core.store.StorePosition;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public interface StoreView extends StoreReader, AutoCloseable {
 
     /** How far a group was applied in what this view shows, or null where it was not known. */
-    @Nullable AppliedPosition position(long groupId) throws IOException;
+    @Nullable StorePosition position(long groupId) throws IOException;
 
     @Override
     void close();

@@ -1,6 +1,7 @@
 package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreValue;
 import java.nio.ByteBuffer;
 
@@ -29,7 +30,7 @@ final class StoredPosition {
         return ByteBuffer.wrap(key).getLong();
     }
 
-    static AppliedPosition read(byte[] key, byte[] stored) throws CorruptItemException {
+    static StorePosition read(byte[] key, byte[] stored) throws CorruptItemException {
         byte[] plain = ChecksummedValue.decode(key, stored);
         if (plain.length < Long.BYTES) {
             throw new CorruptItemException(key);
@@ -38,6 +39,6 @@ final class StoredPosition {
         long lsn = bytes.getLong();
         byte[] state = new byte[bytes.remaining()];
         bytes.get(state);
-        return new AppliedPosition(lsn, state);
+        return new StorePosition(lsn, state);
     }
 }

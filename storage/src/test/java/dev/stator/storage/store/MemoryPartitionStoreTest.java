@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.util.List;
@@ -86,8 +87,8 @@ class MemoryPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     private static long lsn(MemoryPartitionStore store) {
-        AppliedPosition position = store.appliedPositions().get(1L);
-        return position == null ? 0 : position.lsn();
+        StorePosition position = store.appliedPositions().get(1L);
+        return position == null ? 0 : position.appliedLsn();
     }
 
     private static void write(MemoryPartitionStore store, long lsn) {

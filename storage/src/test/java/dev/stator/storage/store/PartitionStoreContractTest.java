@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
@@ -188,7 +189,7 @@ abstract class PartitionStoreContractTest {
             view.scan(ALL, (key, value) -> seen.add(text(key) + "=" + text(value)));
             view.scanReverse(ALL, (key, value) -> seen.add(text(key)));
             assertThat(seen).containsExactly("a=old", "b=old", "b", "a");
-            assertThat(view.position(1)).isEqualTo(new AppliedPosition(1, new byte[0]));
+            assertThat(view.position(1)).isEqualTo(new StorePosition(1, new byte[0]));
             assertThat(view.position(9)).isNull();
         }
         assertThat(scan(ALL)).containsExactly("a=new", "c=new");
@@ -246,8 +247,8 @@ abstract class PartitionStoreContractTest {
         store().write(List.of(batch(8, 4, put("a", "1"))));
         assertThat(store().appliedPositions())
                 .containsExactly(
-                        java.util.Map.entry(-7L, new AppliedPosition(3, state)),
-                        java.util.Map.entry(8L, new AppliedPosition(4, new byte[0])));
+                        java.util.Map.entry(-7L, new StorePosition(3, state)),
+                        java.util.Map.entry(8L, new StorePosition(4, new byte[0])));
         store().flush();
         crash(1);
         assertThat(store().appliedPositions()).containsKeys(-7L, 8L);
@@ -258,14 +259,14 @@ abstract class PartitionStoreContractTest {
         store().flush();
         crash(2);
         assertThat(store().appliedPositions())
-                .containsExactly(java.util.Map.entry(-7L, new AppliedPosition(3, state)));
+                .containsExactly(java.util.Map.entry(-7L, new StorePosition(3, state)));
     }
 
     @Test
     void whatWasFlushedSurvivesACrash() throws IOException {
         write(1, 1, put("a", "1"));
         write(2, 7, put("b", "2"));
-        SortedMap<Long, AppliedPosition> flushed = store().flush();
+        SortedMap<Long, StorePosition> flushed = store().flush();
         assertThat(flushed).isEqualTo(store().appliedPositions());
         crash(3);
         assertThat(scan(ALL)).containsExactly("a=1", "b=2");
@@ -302,9 +303,9 @@ abstract class PartitionStoreContractTest {
         }
     }
 
-    private static long lsnOf(SortedMap<Long, AppliedPosition> positions) {
-        AppliedPosition position = positions.get(1L);
-        return position == null ? 0 : position.lsn();
+    private static long lsnOf(SortedMap<Long, StorePosition> positions) {
+        StorePosition position = positions.get(1L);
+        return position == null ? 0 : position.appliedLsn();
     }
 
     @Test
@@ -321,7 +322,7 @@ abstract class PartitionStoreContractTest {
             SplittableRandom random = new SplittableRandom(seed);
             long base =
                     store().appliedPositions().values().stream()
-                            .mapToLong(AppliedPosition::lsn)
+                            .mapToLong(StorePosition::appliedLsn)
                             .max()
                             .orElse(0);
             long flushed = base;
@@ -508,7 +509,8 @@ abstract class PartitionStoreContractTest {
 
     private SortedMap<Long, Long> lsns() {
         SortedMap<Long, Long> lsns = new TreeMap<>();
-        store().appliedPositions().forEach((group, position) -> lsns.put(group, position.lsn()));
+        store().appliedPositions()
+                .forEach((group, position) -> lsns.put(group, position.appliedLsn()));
         return lsns;
     }
 

@@ -66,7 +66,12 @@ class PendingBatchesTest {
                 });
         store.appliedPositions()
                 .forEach((group, position) ->
-                        found.add(group + " at " + position.lsn() + ", " + position.state()[0]));
+                        found.add(
+                                group
+                                        + " at "
+                                        + position.appliedLsn()
+                                        + ", "
+                                        + position.state()[0]));
         return found;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -140,7 +141,7 @@ class ReplaceableStoreTest {
         }
         try (ReplaceableStore store = open()) {
             assertThat(store.appliedPositions())
-                    .containsEntry(GROUP, new AppliedPosition(5, new byte[0]));
+                    .containsEntry(GROUP, new StorePosition(5, new byte[0]));
             assertThat(store.wasReplaced()).as("after a restart, too").isTrue();
         }
         assertThat(Arrays.asList(parent.toFile().list())).contains("store.damaged");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
@@ -150,8 +151,8 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
         }
         crashInPlace();
         try (PartitionStore after = RocksPartitionStore.open(path(), SMALL)) {
-            AppliedPosition position = after.appliedPositions().get(1L);
-            long kept = position == null ? 0 : position.lsn();
+            StorePosition position = after.appliedPositions().get(1L);
+            long kept = position == null ? 0 : position.appliedLsn();
             assertThat(kept).as("writes made durable by themselves").isBetween(1L, writes - 1L);
             for (int lsn = 1; lsn <= writes; lsn++) {
                 assertThat(after.get(key("k" + lsn)) != null).as("%d", lsn).isEqualTo(lsn <= kept);
