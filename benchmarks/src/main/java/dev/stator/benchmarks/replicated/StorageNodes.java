@@ -17,10 +17,12 @@ import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.config.EmbeddedConfig;
-import dev.stator.server.runtime.LocalTransport;
+import dev.stator.server.node.LocalTransport;
+import dev.stator.server.node.NodeFiles;
+import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.runtime.LoopThread;
-import dev.stator.server.runtime.NodeFiles;
-import dev.stator.server.runtime.NodeRuntime;
+import dev.stator.server.runtime.NodePlan;
+import dev.stator.server.runtime.RouterCaches;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,13 +107,13 @@ final class StorageNodes implements Contender, LocalTransport.RouterSide {
             LoopThread thread = threads.get(i % threads.size());
             NodeRuntime node =
                     new NodeRuntime(
-                            new NodeRuntime.Plan(
+                            new NodePlan(
                                     "node-" + EmbeddedConfig.ZONES.get(i),
                                     files.get(i).nodeId(),
                                     cluster,
                                     1,
                                     Timing.DEFAULT,
-                                    NodeRuntime.RouterCaches.ELSEWHERE),
+                                    RouterCaches.ELSEWHERE),
                             files.get(i),
                             this::send,
                             loop -> thread,

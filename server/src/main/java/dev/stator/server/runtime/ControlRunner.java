@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs what a node does besides storing: MemDS and auto-admin, on one loop. */
-final class ControlRunner implements EventLoop.Owner {
+public final class ControlRunner implements EventLoop.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ControlRunner.class);
     private static final long TICK_NANOS = 50_000_000L;
 
@@ -33,7 +33,7 @@ final class ControlRunner implements EventLoop.Owner {
     private final UsageGauge usage;
     private final GroupChanges changes;
 
-    ControlRunner(NodeRuntime.Plan plan, Transport transport, EventLoop loop, UsageGauge usage) {
+    public ControlRunner(NodePlan plan, Transport transport, EventLoop loop, UsageGauge usage) {
         this.loop = loop;
         this.usage = usage;
         this.changes = new GroupChanges(plan.founders());
@@ -96,50 +96,50 @@ final class ControlRunner implements EventLoop.Owner {
                 table.accountId());
     }
 
-    void start() {
+    public void start() {
         loop.start(this);
     }
 
-    void close() {
+    public void close() {
         loop.close();
     }
 
-    NodeUsage usage() {
+    public NodeUsage usage() {
         return usage.look();
     }
 
-    GroupChanges changes() {
+    public GroupChanges changes() {
         return changes;
     }
 
     /** All tables that MemDS knows, told between other tasks. */
-    CompletableFuture<List<TableDescriptor>> tables() {
+    public CompletableFuture<List<TableDescriptor>> tables() {
         CompletableFuture<List<TableDescriptor>> told = new CompletableFuture<>();
         loop.execute(() -> told.complete(memDs.tables()));
         return told;
     }
 
     /** Whether MemDS knows which tables there are, told between other tasks. */
-    void askMemDs(Consumer<Boolean> then) {
+    public void askMemDs(Consumer<Boolean> then) {
         loop.execute(() -> then.accept(memDs.isCurrent(loop.nowNanos())));
     }
 
-    void deliverToMemDs(Envelope envelope, int wireBytes) {
+    public void deliverToMemDs(Envelope envelope, int wireBytes) {
         loop.offer(() -> memDs.receive(envelope, loop.nowNanos()), wireBytes);
     }
 
-    void deliverToAdmin(Envelope envelope, int wireBytes) {
+    public void deliverToAdmin(Envelope envelope, int wireBytes) {
         loop.offer(
                 () -> admin.receive(envelope, loop.nowNanos(), System.currentTimeMillis()),
                 wireBytes);
     }
 
     /** Another node of this process does not run. */
-    void stopped(NodeId node) {
+    public void stopped(NodeId node) {
         loop.execute(() -> admin.stopped(node, loop.nowNanos(), System.currentTimeMillis()));
     }
 
-    void systemLeadership(boolean leads, long ballotRound) {
+    public void systemLeadership(boolean leads, long ballotRound) {
         loop.execute(() ->
                 admin.systemLeadership(
                         ballotRound, leads, loop.nowNanos(), System.currentTimeMillis()));

@@ -75,7 +75,7 @@ public final class EventLoop implements AutoCloseable {
         this(thread, onFailure, thread.newClock());
     }
 
-    EventLoop(LoopHost thread, Consumer<Throwable> onFailure, LongSupplier clock) {
+    public EventLoop(LoopHost thread, Consumer<Throwable> onFailure, LongSupplier clock) {
         this.clock = clock;
         this.onFailure = onFailure;
         this.thread = thread;
@@ -120,7 +120,7 @@ public final class EventLoop implements AutoCloseable {
      * @param wireBytes of the message; zero for one of this process, which is always taken
      * @return false where the task is not run
      */
-    boolean offer(Runnable task, int wireBytes) {
+    public boolean offer(Runnable task, int wireBytes) {
         if (wireBytes == 0) {
             execute(task);
             return true;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Used by any thread. The system is asked ten times a second at most.
  */
-final class FreeSpace {
+public final class FreeSpace {
     /** What three nodes on one disk may write of what they have taken. */
     static final long RESERVE_BYTES = 256L << 20;
 
@@ -49,18 +49,18 @@ final class FreeSpace {
         this.lookedAtNanos = System.nanoTime() - LOOK_EVERY_NANOS;
     }
 
-    static FreeSpace of(Path directory) {
+    public static FreeSpace of(Path directory) {
         return new FreeSpace(directory.toString(), () -> DiskSpace.of(directory));
     }
 
     /** Whether no more writes should be taken. */
-    boolean isLow() {
+    public boolean isLow() {
         lookNowAndThen();
         return low;
     }
 
     /** Whether a store can write what it has in memory. */
-    boolean hasRoomToFlush() {
+    public boolean hasRoomToFlush() {
         lookNowAndThen();
         return !lowToFlush;
     }

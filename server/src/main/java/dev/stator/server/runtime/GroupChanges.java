@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs and counts the changes of the groups that a node leads, a line for each. By any thread. */
-final class GroupChanges {
+public final class GroupChanges {
     private static final Logger LOG = LoggerFactory.getLogger(GroupChanges.class);
 
     private final Map<Kind, Long> counts = new ConcurrentHashMap<>();
     private volatile NodeList nodes;
 
     /** What has become of a group; one change may be of several kinds. */
-    enum Kind {
+    public enum Kind {
         /** This node leads in place of another one. */
         LEADER,
         STORAGE_REPLICA_ADDED,
@@ -34,15 +34,15 @@ final class GroupChanges {
         this.nodes = new NodeList(0, founders);
     }
 
-    void know(NodeList present) {
+    public void know(NodeList present) {
         nodes = present;
     }
 
-    NodeList nodes() {
+    public NodeList nodes() {
         return nodes;
     }
 
-    long count(Kind kind) {
+    public long count(Kind kind) {
         return counts.getOrDefault(kind, 0L);
     }
 

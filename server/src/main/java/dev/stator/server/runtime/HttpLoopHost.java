@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Runs event loops on a thread of HTTP, between its own work: a request that is routed, evaluated
  * and answered on one thread wakes nobody.
  */
-final class HttpLoopHost implements LoopHost {
+public final class HttpLoopHost implements LoopHost {
     private static final Logger LOG = LoggerFactory.getLogger(HttpLoopHost.class);
 
     /** A question, its answer, what comes of that, and that there is nothing more. */
@@ -28,7 +28,7 @@ final class HttpLoopHost implements LoopHost {
 
     private long tickAtNanos;
 
-    HttpLoopHost(io.netty.channel.EventLoop http) {
+    public HttpLoopHost(io.netty.channel.EventLoop http) {
         this.http = http;
     }
 

@@ -95,7 +95,7 @@ public final class IndexProgress {
      *
      * @return false, and {@code then} is never called, where it has all already, or is no index
      */
-    boolean await(TableId index, Runnable then) {
+    public boolean await(TableId index, Runnable then) {
         if (!indexes.containsKey(index)) {
             return false;
         }

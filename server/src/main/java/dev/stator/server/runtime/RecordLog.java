@@ -5,7 +5,7 @@ import dev.stator.replication.GroupId;
 import java.io.Closeable;
 
 /** Where the shards of a node put what must outlast a crash, as far as anything does. */
-interface RecordLog extends Closeable {
+public interface RecordLog extends Closeable {
     /** What the log tells the shards. */
     interface Listener {
         /** So many records of the shard are durable. */

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Runs the request router of one event loop of HTTP: requests are parsed, routed and answered on
  * one thread.
  */
-final class RouterRunner {
+public final class RouterRunner {
     private static final Logger LOG = LoggerFactory.getLogger(RouterRunner.class);
     private static final long TICK_NANOS = MILLISECONDS.toNanos(10);
 
@@ -60,7 +60,8 @@ final class RouterRunner {
     private boolean idle;
 
     /** To be made on the event loop or before it runs. */
-    RouterRunner(RouterPlace place, Transport transport, EventLoop loop, LongSupplier clock) {
+    public RouterRunner(
+            RouterPlace place, Transport transport, EventLoop loop, LongSupplier clock) {
         this.loop = loop;
         this.clock = clock;
         this.router =
@@ -132,7 +133,7 @@ final class RouterRunner {
     }
 
     /** A message for this router; from any thread. All that come meanwhile are taken together. */
-    void deliver(Envelope envelope) {
+    public void deliver(Envelope envelope) {
         received.add(envelope);
         if (!receiveScheduled.get() && receiveScheduled.compareAndSet(false, true)) {
             execute(receive);
@@ -149,22 +150,22 @@ final class RouterRunner {
     }
 
     /** A message of this router will certainly not arrive; from any thread. */
-    void undelivered(Envelope envelope) {
+    public void undelivered(Envelope envelope) {
         execute(() -> contained(() -> router.undelivered(envelope, clock.getAsLong())));
     }
 
     /** The connection to a node was lost; from any thread. */
-    void disconnected(NodeId node) {
+    public void disconnected(NodeId node) {
         execute(() -> contained(() -> router.disconnected(node, clock.getAsLong())));
     }
 
     /** The cluster has these nodes from now on; from any thread. */
-    void know(List<ClusterNode> nodes) {
+    public void know(List<ClusterNode> nodes) {
         execute(() -> contained(() -> router.onNodes(nodes)));
     }
 
     /** Asks the control plane; from any thread. */
-    void administer(AdminRequest request, Consumer<AdminResponse> then) {
+    public void administer(AdminRequest request, Consumer<AdminResponse> then) {
         execute(() ->
                 contained(() ->
                         router.administer(
@@ -172,12 +173,12 @@ final class RouterRunner {
     }
 
     /** Tells whether a MemDS node answers; from any thread. */
-    void askMemDs(Consumer<Boolean> then) {
+    public void askMemDs(Consumer<Boolean> then) {
         execute(() -> contained(() -> router.askMemDs(then, clock.getAsLong())));
     }
 
     /** Runs a request; to be called on the event loop. */
-    void run(ApiRequest request, Caller caller, Router.Requester requester) {
+    public void run(ApiRequest request, Caller caller, Router.Requester requester) {
         contained(() ->
                 router.start(
                         requester, request, caller, clock.getAsLong(), System.currentTimeMillis()));

@@ -41,14 +41,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs one shard of a storage node: its loop, and the way of its effects to network, WAL and store.
  */
-final class ShardRunner implements ShardPort, EventLoop.Owner {
+public final class ShardRunner implements ShardPort, EventLoop.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
 
     private static final PartitionResponse TOO_BUSY =
             new PartitionResponse.Unavailable("too many messages wait for the node");
 
     /** What a shard shares with the rest of its node. */
-    interface Node {
+    public interface Node {
         void send(Envelope envelope);
 
         RecordLog log();
@@ -95,7 +95,7 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     /** Waits for others to lead; null where this shard is to stay. Owned by the loop. */
     private @Nullable Runnable handedOver;
 
-    ShardRunner(Node node, StorageShard.Setup setup, EventLoop loop) {
+    public ShardRunner(Node node, StorageShard.Setup setup, EventLoop loop) {
         this.node = node;
         this.setup = setup;
         this.loop = loop;
@@ -105,38 +105,39 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     // ---- Before the loop runs, by the thread that starts the node
 
     /** What the logs of its replicas hold, as it was not long ago. By any thread. */
-    long logBytes() {
+    public long logBytes() {
         return logBytes;
     }
 
     /** See {@link StorageShard#snapshotBytes}; by any thread. */
-    long snapshotBytes() {
+    public long snapshotBytes() {
         return snapshotBytes;
     }
 
     /** See {@link StorageShard#logsLostUpTo}. */
-    void logsLostUpTo(GroupId group) {
+    public void logsLostUpTo(GroupId group) {
         shard.logsLostUpTo(group);
     }
 
     /** See {@link StorageShard#recoveredGroups}; before the loop begins. */
-    Set<GroupId> recoveredGroups() {
+    public Set<GroupId> recoveredGroups() {
         return shard.recoveredGroups();
     }
 
-    void recover(GroupId group, byte[] record) {
+    public void recover(GroupId group, byte[] record) {
         shard.recover(group, record);
     }
 
-    void markLostChanges(Map<Long, StorePosition> positions) {
+    public void markLostChanges(Map<Long, StorePosition> positions) {
         shard.markLostChanges(positions);
     }
 
-    void changeLogEndsAt(Map<Long, Long> lastLsns) {
+    public void changeLogEndsAt(Map<Long, Long> lastLsns) {
         shard.changeLogEndsAt(lastLsns);
     }
 
-    void start(Map<Long, StorePosition> positions, Optional<ReplicaDescriptor> systemReplica) {
+    public void start(
+            Map<Long, StorePosition> positions, Optional<ReplicaDescriptor> systemReplica) {
         loop.start(this);
         loop.execute(() -> {
             shard.start(positions, loop.nowNanos());
@@ -152,7 +153,7 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
      *
      * @param wireBytes see {@link EventLoop#offer}
      */
-    void deliver(Envelope envelope, int wireBytes) {
+    public void deliver(Envelope envelope, int wireBytes) {
         Runnable task = () -> shard.onMessage(envelope, loop.nowNanos());
         if (envelope.message() instanceof Message.BetweenNodes) {
             loop.executeFirst(task);
@@ -166,30 +167,30 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
         }
     }
 
-    void know(List<ClusterNode> nodes) {
+    public void know(List<ClusterNode> nodes) {
         loop.execute(() -> shard.onNodes(nodes));
     }
 
-    void onLogSynced(long records) {
+    public void onLogSynced(long records) {
         loop.execute(() -> shard.onLogSynced(records, loop.nowNanos()));
     }
 
-    void onApplied(Map<GroupId, Long> lsns) {
+    public void onApplied(Map<GroupId, Long> lsns) {
         loop.execute(() ->
                 lsns.forEach((group, lsn) -> shard.onStoreApplied(group, lsn, loop.nowNanos())));
     }
 
-    void onFlushed(Map<Long, Long> lsns) {
+    public void onFlushed(Map<Long, Long> lsns) {
         // Asked here, since the shard may have given the change log old entries meanwhile.
         loop.execute(() -> shard.onStoreFlushed(node.changes().covered(lsns), loop.nowNanos()));
     }
 
-    void onStoreLost() {
+    public void onStoreLost() {
         loop.execute(() ->
                 node.storeLoop().giveUp(setup.index(), () -> shard.onStoreLost(loop.nowNanos())));
     }
 
-    void checkpoint(GroupId group) {
+    public void checkpoint(GroupId group) {
         loop.execute(() -> shard.checkpoint(group, loop.nowNanos()));
     }
 
@@ -197,7 +198,7 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
      * Gives up all leaderships, so that others need not wait for leases to end; returns when that
      * is said.
      */
-    void resignAll(Runnable then) {
+    public void resignAll(Runnable then) {
         loop.execute(() -> {
             shard.resignAll(loop.nowNanos());
             then.run();
@@ -205,23 +206,23 @@ final class ShardRunner implements ShardPort, EventLoop.Owner {
     }
 
     /** Lets others lead all its groups, and then runs this; whoever asks here is sent to them. */
-    void handOver(Runnable then) {
+    public void handOver(Runnable then) {
         loop.execute(() -> handedOver = then);
     }
 
     /** What it hosts, told between other tasks. */
-    CompletableFuture<List<ReplicaStatus>> status() {
+    public CompletableFuture<List<ReplicaStatus>> status() {
         CompletableFuture<List<ReplicaStatus>> told = new CompletableFuture<>();
         loop.execute(() -> told.complete(shard.status(loop.nowNanos())));
         return told;
     }
 
-    void close() {
+    public void close() {
         loop.close();
     }
 
     /** Closes what the loop, which has ended, held open in the store; nothing reads it any more. */
-    void closeViews() {
+    public void closeViews() {
         shard.close();
     }
 

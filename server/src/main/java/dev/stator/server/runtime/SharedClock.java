@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * <p>Leases stay safe: who grants one and who relies on it read the same clock, which never goes
  * back. Between processes that does not hold, and they use {@link MonotonicClock}.
  */
-final class SharedClock implements Supplier<LongSupplier> {
+public final class SharedClock implements Supplier<LongSupplier> {
     /** Somewhat more than a heartbeat. */
     static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -37,14 +37,14 @@ final class SharedClock implements Supplier<LongSupplier> {
      * Goes by a clock that stands still while the machine is suspended, unlike {@link
      * MonotonicClock}: such a pause would not be counted anyway.
      */
-    SharedClock() {
+    public SharedClock() {
         this(() -> System::nanoTime);
     }
 
     /**
      * @param realClocks gives each thread one of its own, all of one time
      */
-    SharedClock(Supplier<LongSupplier> realClocks) {
+    public SharedClock(Supplier<LongSupplier> realClocks) {
         this.realClocks = realClocks;
         this.last = new Look(realClocks.get().getAsLong(), 0);
     }

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Where a file of the store is damaged, all shards give up what they have there, and an empty
  * store takes its place. What a shard gave before it did so is of the old store, and dropped.
  */
-final class StoreLoop implements AutoCloseable {
+public final class StoreLoop implements AutoCloseable {
     /** Bytes written since the last flush after which the store is flushed. */
     private static final long FLUSH_AFTER_WRITTEN_BYTES = 26L << 20;
 
@@ -103,10 +103,10 @@ final class StoreLoop implements AutoCloseable {
     private static final long TIDY_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** What the node writes to; closed with the loop. */
-    record Stores(PartitionStore items, ChangeLog changes) {}
+    public record Stores(PartitionStore items, ChangeLog changes) {}
 
     /** What the loop tells the shards. */
-    interface Listener {
+    public interface Listener {
         /** Of one write, all that concerns a shard: up to where groups are applied now. */
         void applied(int shard, Map<GroupId, Long> lsns);
 
@@ -193,14 +193,14 @@ final class StoreLoop implements AutoCloseable {
     private int shardsToGiveUp;
     private int replacements;
 
-    StoreLoop(String name, Stores stores, Listener listener, Consumer<Throwable> onFailure) {
+    public StoreLoop(String name, Stores stores, Listener listener, Consumer<Throwable> onFailure) {
         this(name, stores, GATHER_NANOS_MAX, listener, onFailure);
     }
 
     /**
      * @param gatherNanosMax in the place of {@link #GATHER_NANOS_MAX}
      */
-    StoreLoop(
+    public StoreLoop(
             String name,
             Stores stores,
             long gatherNanosMax,
@@ -218,12 +218,12 @@ final class StoreLoop implements AutoCloseable {
                         Thread.ofPlatform().daemon().name(name + "-flush").factory());
     }
 
-    void start() {
+    public void start() {
         thread.start();
     }
 
     /** May be called by any shard's thread; the batches of one shard stay in order. */
-    void apply(int shard, StoreBatch batch) {
+    public void apply(int shard, StoreBatch batch) {
         batch.logged().ifPresent(entry -> log(new GroupId(batch.groupId()), entry));
         long bytes = heapBytes(batch);
         if (unwrittenBytes.get() == 0) {
@@ -239,7 +239,7 @@ final class StoreLoop implements AutoCloseable {
     }
 
     /** Gives the change log an entry at once, so that it can be read. By the group's thread. */
-    void log(GroupId group, LogEntry entry) {
+    public void log(GroupId group, LogEntry entry) {
         changes.give(group, entry, System.currentTimeMillis());
     }
 
@@ -268,7 +268,7 @@ final class StoreLoop implements AutoCloseable {
     }
 
     /** Makes what was given so far durable; {@code then} is called by the writing thread. */
-    void flush(Runnable then) {
+    public void flush(Runnable then) {
         submit(new Flush(then));
         LockSupport.unpark(thread);
     }

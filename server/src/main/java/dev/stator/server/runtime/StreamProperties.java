@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
  * How long streams keep things. {@code -Dstator.changeLog.retentionSeconds} and {@code
  * -Dstator.changeLog.shardSeconds} set it.
  */
-final class StreamProperties {
+public final class StreamProperties {
     private StreamProperties() {}
 
-    static StreamPeriods periods() {
+    public static StreamPeriods periods() {
         return new StreamPeriods(
                 millis(
                         "stator.changeLog.retentionSeconds",

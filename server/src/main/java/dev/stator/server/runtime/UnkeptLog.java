@@ -7,13 +7,13 @@ import dev.stator.replication.GroupId;
  * The log of a node of which nothing outlasts the process: nobody would read it. So it keeps
  * nothing, and a write waits for no thread but those of the shards.
  */
-final class UnkeptLog implements RecordLog {
+public final class UnkeptLog implements RecordLog {
     private final Listener listener;
 
     /** Each used by its shard's thread alone. */
     private final long[] records;
 
-    UnkeptLog(int shards, Listener listener) {
+    public UnkeptLog(int shards, Listener listener) {
         this.listener = listener;
         this.records = new long[shards];
     }

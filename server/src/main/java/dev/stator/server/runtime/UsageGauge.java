@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Measures how full and how busy a node is. By any thread. */
-final class UsageGauge {
+public final class UsageGauge {
     /** What was so long ago weighs a third of the present, so that a burst makes no node busy. */
     static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -30,14 +30,14 @@ final class UsageGauge {
         this.lookedAtNanos = clock.getAsLong();
     }
 
-    static UsageGauge of(Optional<FreeSpace> disk, List<EventLoop> shards) {
+    public static UsageGauge of(Optional<FreeSpace> disk, List<EventLoop> shards) {
         return new UsageGauge(
                 disk,
                 () -> shards.stream().mapToLong(EventLoop::busyNanos).sum() / shards.size(),
                 System::nanoTime);
     }
 
-    NodeUsage look() {
+    public NodeUsage look() {
         DiskSpace space = disk.map(FreeSpace::space).orElse(new DiskSpace(0, 0));
         return new NodeUsage(space.freeBytes(), space.totalBytes(), loadPercent());
     }

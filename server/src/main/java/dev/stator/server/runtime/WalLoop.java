@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * <p>Records are encoded here rather than by the shards: they are immutable, and there is one such
  * thread for each node where shards of several nodes may share one.
  */
-final class WalLoop implements RecordLog {
+public final class WalLoop implements RecordLog {
     /**
      * Segments that are kept before groups are asked to write what they still need anew, besides
      * twice as many as that takes: else they would write it again and again.
@@ -58,7 +58,7 @@ final class WalLoop implements RecordLog {
     private volatile boolean closed;
     private int syncsSinceReclaim;
 
-    WalLoop(
+    public WalLoop(
             String name,
             SharedWal wal,
             int shards,

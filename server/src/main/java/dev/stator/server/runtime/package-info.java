@@ -1,6 +1,6 @@
 /**
- * What runs the pure roles: loops with one thread each, the clock, the WAL and the store of a node,
- * and the wiring of a node's roles.
+ * What runs the pure roles: event loops and their threads, the clock, the loops of the WAL and of
+ * the store, and a runner for each role.
  */
 @NullMarked
 package dev.stator.server.runtime;

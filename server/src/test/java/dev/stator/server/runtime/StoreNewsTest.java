@@ -126,7 +126,7 @@ class StoreNewsTest {
                 });
                 assertThat(done.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
                 assertThat(durable.get(GROUP.value())).isNotNull();
-                assertThat(durable.get(GROUP.value()).lsn()).isEqualTo(lsn);
+                assertThat(durable.get(GROUP.value()).appliedLsn()).isEqualTo(lsn);
             }
         }
         assertThat(watch.lies).isEmpty();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Messages as somebody else may send them. */
-final class WrongMessages {
+public final class WrongMessages {
     private static final Address SOMEBODY = Address.storage(new NodeId(0, 99));
 
     private WrongMessages() {}
@@ -21,7 +21,7 @@ final class WrongMessages {
     }
 
     /** One for each role of a node, of a kind that it does not take. */
-    static List<Envelope> forRolesOf(NodeId node) {
+    public static List<Envelope> forRolesOf(NodeId node) {
         Message notForThem = new MetadataMessage.TableFound(1, Optional.empty(), true);
         return List.of(
                 partitionAnswer(Address.storage(node)),

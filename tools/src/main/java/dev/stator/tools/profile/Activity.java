@@ -40,7 +40,11 @@ public enum Activity {
     PARTITION("partition", "dev.stator.core.partition.", "dev.stator.core.format."),
     MESSAGES("messages", "dev.stator.core.wire.", "dev.stator.server.rpc."),
     CONTROL("control plane", "dev.stator.core.autoadmin."),
-    RUNTIME("runtime", "dev.stator.server.runtime.", "dev.stator.core.agenda."),
+    RUNTIME(
+            "runtime",
+            "dev.stator.server.runtime.",
+            "dev.stator.server.node.",
+            "dev.stator.core.agenda."),
     OTHER("other code");
 
     private final String label;

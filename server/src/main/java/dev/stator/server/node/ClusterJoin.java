@@ -1,0 +1,113 @@
+package dev.stator.server.node;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.server.config.NodeConfig;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.formation.JoinMessage;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.rpc.HelloSender;
+import dev.stator.server.rpc.RpcServer;
+import dev.stator.storage.disk.DurableFile;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes a node a member of a cluster that is there already: any member can see to it. */
+final class ClusterJoin {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
+    private static final long ASK_EVERY_MILLIS = 1_000;
+    private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int ANSWERS_MAX = 256;
+
+    private final NodeConfig config;
+    private final NodeFiles files;
+    private final HelloSender sender;
+    private final BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>(ANSWERS_MAX);
+
+    ClusterJoin(NodeConfig config, NodeFiles files, HelloSender sender) {
+        this.config = config;
+        this.files = files;
+        this.sender = sender;
+    }
+
+    /**
+     * Whether the directory is of a node that is in no cluster, or was taken out of its own: also
+     * where it may not have heard that, and could not be what it is to be now if it were not so.
+     */
+    static boolean isNeeded(NodeConfig config, NodeFiles files) throws IOException {
+        Optional<byte[]> genesis =
+                new DurableFile(files.disk(), ClusterFormation.GENESIS_FILE).read();
+        return genesis.isEmpty()
+                || KnownNodes.open(files.disk(), Genesis.decode(genesis.get()))
+                        .present()
+                        .find(files.nodeId())
+                        .filter(known -> !known.roles().loseReplicasAs(config.self().roles()))
+                        .isEmpty();
+    }
+
+    /** Waits, without bound, until a member has answered. */
+    void run(RpcServer server) throws StartException, IOException, InterruptedException {
+        server.onHello(answers::offer);
+        byte[] ask = new JoinMessage.Ask(self(config, files)).encode();
+        long saidAt = System.nanoTime() - SAY_EVERY_NANOS;
+        Optional<JoinMessage> answer = Optional.empty();
+        while (answer.isEmpty()) {
+            if (System.nanoTime() - saidAt >= SAY_EVERY_NANOS) {
+                saidAt = System.nanoTime();
+                LOG.info("node {} asks to join the cluster", config.name());
+            }
+            for (var other : config.nodes()) {
+                if (!other.name().equals(config.name())) {
+                    sender.send(other.name(), other.rpc().resolve(), ask);
+                }
+            }
+            byte[] received = answers.poll(ASK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+            answer = received == null ? Optional.empty() : read(received);
+        }
+        take(answer.get());
+    }
+
+    /** This node, as others are to know it; its rack follows where the feature level allows. */
+    static ClusterNode self(NodeConfig config, NodeFiles files) {
+        return new ClusterNode(
+                files.nodeId(),
+                config.self().zone(),
+                config.name(),
+                config.self().rpc().toString(),
+                false,
+                config.self().roles());
+    }
+
+    private static Optional<JoinMessage> read(byte[] received) {
+        try {
+            return JoinMessage.decode(received)
+                    .filter(message -> !(message instanceof JoinMessage.Ask));
+        } catch (MalformedEncodingException e) {
+            LOG.warn("an answer that cannot be read: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void take(JoinMessage answer) throws StartException, IOException {
+        if (answer instanceof JoinMessage.Refused(String name, String reason)) {
+            throw new StartException(
+                    new StartFailure.NotInCluster("node '%s' answers: %s".formatted(name, reason)));
+        }
+        if (answer instanceof JoinMessage.Welcome(String name, var genesis, var nodes)) {
+            // The file that makes it a member comes last: a start that ends before that asks again.
+            KnownNodes.begin(files.disk(), nodes);
+            new DurableFile(files.disk(), ClusterFormation.GENESIS_FILE).replace(genesis.encode());
+            LOG.info(
+                    "node {} has joined cluster {} by way of {}",
+                    config.name(),
+                    genesis.clusterId(),
+                    name);
+        }
+    }
+}

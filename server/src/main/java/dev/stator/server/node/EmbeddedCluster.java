@@ -1,0 +1,178 @@
+package dev.stator.server.node;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.server.config.Credential;
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.RunningServer;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.runtime.IndexProgress;
+import dev.stator.server.runtime.LoopHost;
+import dev.stator.server.runtime.LoopThread;
+import dev.stator.server.runtime.RouterCaches;
+import dev.stator.server.runtime.SharedClock;
+import dev.stator.server.seed.SeedException;
+import dev.stator.storage.store.RocksPartitionStore;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Three nodes in three zones, in one process, with one HTTP endpoint. A node that stops by itself
+ * leaves the others.
+ */
+final class EmbeddedCluster implements RunningServer {
+    private final ZoneDirectories zones;
+    private final LocalTransport transport = new LocalTransport();
+    private final SharedClock clock = new SharedClock();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile Optional<String> stopReason = Optional.empty();
+    private final ClientListener http;
+    private final EmbeddedNodes nodes;
+    private final Optional<MetricsEndpoint> metrics;
+
+    EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
+        this.zones = new ZoneDirectories(config.data());
+        Thread loader =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("load-native")
+                        .start(RocksPartitionStore::loadNativeLibrary);
+        try {
+            Genesis genesis = zones.open();
+            List<ClusterNode> cluster = genesis.nodes();
+            Routers routers =
+                    new Routers(
+                            cluster.getFirst().node(),
+                            cluster,
+                            config.access(),
+                            true,
+                            transport,
+                            clock);
+            transport.routeRoutersTo(routers);
+            this.http = ClientListener.start(config.http(), config.access(), routers);
+            loader.join();
+            this.nodes = new EmbeddedNodes(zones, genesis, shared(routers), this::allStopped);
+            nodes.start();
+            this.metrics =
+                    config.metrics().isPresent()
+                            ? Optional.of(
+                                    ProcessMetrics.listen(
+                                            config.metrics().get(),
+                                            http,
+                                            nodes.all(),
+                                            List.copyOf(zones.lost().keySet()),
+                                            _ -> {}))
+                            : Optional.empty();
+            routers.awaitReadiness();
+            seed(config, routers);
+        } catch (StartException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Before anybody is told that the server runs; what is half loaded is completed next time. */
+    private static void seed(EmbeddedConfig config, Routers routers)
+            throws StartException, InterruptedException {
+        if (config.seed().isEmpty()) {
+            return;
+        }
+        Path notes =
+                config.data() instanceof DataLocation.Directory(Path path)
+                        ? path.resolve("seed")
+                        : null;
+        String account =
+                config.access().credentials().isEmpty()
+                        ? Credential.DEFAULT_ACCOUNT_ID
+                        : config.access().credentials().getFirst().accountId();
+        try {
+            routers.seed(config.seed().get(), notes, account);
+        } catch (IOException | SeedException e) {
+            throw new StartException(new StartFailure.Other("seed: " + StartFailures.describe(e)));
+        }
+    }
+
+    /** All routers there are see a change of tables when a MemDS node confirms it. */
+    private EmbeddedNodes.Shared shared(Routers routers) {
+        return new EmbeddedNodes.Shared(
+                transport,
+                new RouterCaches(routers::tablesChanged, 0),
+                new IndexProgress(),
+                nodeThreads());
+    }
+
+    /**
+     * Threads for the nodes beside those of HTTP, which take half of the processors; where HTTP has
+     * one thread alone, it runs the nodes too.
+     */
+    private List<? extends LoopHost> nodeThreads() {
+        List<LoopHost> ofHttp = http.threads();
+        List<? extends LoopHost> threads =
+                ofHttp.size() == 1 ? ofHttp : LoopThread.forNodesOfOneProcess();
+        return threads.stream().map(thread -> thread.withClock(clock)).toList();
+    }
+
+    private void allStopped(String reason) {
+        stopReason = Optional.of(reason);
+        stopped.countDown();
+    }
+
+    /** As they are now: one that starts again takes the place of the one before. */
+    List<NodeRuntime> nodes() {
+        return nodes.all();
+    }
+
+    @Override
+    public InetSocketAddress httpAddress() {
+        return http.address();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> metricsAddress() {
+        return metrics.map(MetricsEndpoint::address);
+    }
+
+    @Override
+    public List<String> warnings() {
+        return zones.warnings();
+    }
+
+    @Override
+    public Optional<String> awaitStop() throws InterruptedException {
+        stopped.await();
+        return stopReason;
+    }
+
+    @Override
+    @SuppressWarnings(
+            "NullAway") // A start that failed closes what there is; the fields may not be set yet.
+    public synchronized void close() {
+        if (!closing.compareAndSet(false, true)) {
+            return;
+        }
+        if (metrics != null) {
+            metrics.ifPresent(MetricsEndpoint::close);
+        }
+        if (http != null) {
+            http.finish();
+        }
+        if (nodes != null) {
+            nodes.close();
+        } else {
+            zones.files().values().forEach(ZoneDirectories::closeQuietly);
+        }
+        if (http != null) {
+            http.close();
+        }
+        stopped.countDown();
+    }
+}

@@ -1,0 +1,133 @@
+package dev.stator.server.node;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.NodeRoles;
+import dev.stator.replication.NodeId;
+import dev.stator.server.config.NodeConfig;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.DurableFile;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The nodes of the cluster, as this one was told last. It keeps them in its directory, so that it
+ * finds the others when it starts again. By any thread.
+ */
+final class KnownNodes {
+    static final String FILE = "nodes";
+
+    private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
+
+    private final DurableFile file;
+    private volatile NodeList present;
+    private Consumer<NodeList> listener = _ -> {};
+
+    private KnownNodes(DurableFile file, NodeList present) {
+        this.file = file;
+        this.present = present;
+    }
+
+    /** Of a node that belongs to a cluster. */
+    static KnownNodes open(Disk disk, Genesis genesis) throws IOException {
+        DurableFile file = new DurableFile(disk, FILE);
+        return new KnownNodes(
+                file, file.read().map(NodeList::decode).orElse(new NodeList(0, genesis.nodes())));
+    }
+
+    /** What a node that has joined begins with. */
+    static void begin(Disk disk, NodeList nodes) throws IOException {
+        new DurableFile(disk, FILE).replace(nodes.encode());
+    }
+
+    /**
+     * Refuses a directory that is not, or no more, that of the configured node, or that cannot have
+     * its roles.
+     */
+    void checkPlaceOf(NodeConfig config, NodeId self) throws StartException {
+        Optional<String> name = nameOf(self);
+        if (name.isEmpty()) {
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "node '%s' was taken out of the cluster: with --join it joins it again"
+                                    .formatted(config.name())));
+        }
+        if (!name.get().equals(config.name())) { // The others look for it under that name.
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "the data directory %s is that of node '%s', not of '%s': a node keeps its name"
+                                    .formatted(
+                                            config.self().dataDir(), name.get(), config.name())));
+        }
+        checkRolesOf(config, present.find(self).orElseThrow());
+    }
+
+    private void checkRolesOf(NodeConfig config, ClusterNode known) throws StartException {
+        NodeRoles wanted = config.self().roles();
+        if (known.roles().loseReplicasAs(wanted)) {
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "node '%s' may have replicas, which the role %s cannot go on with: start it with the role %s, then 'stator admin drain %s' and 'stator admin remove %s', and start it with --join"
+                                    .formatted(
+                                            config.name(),
+                                            wanted,
+                                            known.roles(),
+                                            config.name(),
+                                            config.name())));
+        }
+        List<NodeRole> needed =
+                present.rolesOnlyOf(known).stream().filter(role -> !wanted.has(role)).toList();
+        if (!needed.isEmpty()) {
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "node '%s' is the only one of the cluster with the role %s: start another one with it first"
+                                    .formatted(config.name(), new NodeRoles(needed))));
+        }
+    }
+
+    NodeList present() {
+        return present;
+    }
+
+    Optional<String> nameOf(NodeId node) {
+        return present.find(node).map(ClusterNode::name);
+    }
+
+    /**
+     * @param follower told of the present nodes, and of each change
+     */
+    synchronized void follow(Consumer<NodeList> follower) {
+        listener = follower;
+        follower.accept(present);
+    }
+
+    /**
+     * Auto-admin tells of nodes, perhaps of earlier ones. Waits for the disk where they changed.
+     */
+    void take(NodeList told) {
+        if (told.version() > present.version()) {
+            change(told);
+        }
+    }
+
+    private synchronized void change(NodeList told) {
+        if (told.version() <= present.version()) {
+            return;
+        }
+        try {
+            file.replace(told.encode());
+        } catch (IOException e) {
+            LOG.warn("the list of nodes could not be kept: {}", e.toString());
+        }
+        present = told;
+        listener.accept(told);
+    }
+}

@@ -1,0 +1,108 @@
+package dev.stator.server.node;
+
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
+import dev.stator.model.error.ApiError;
+import dev.stator.replication.NodeId;
+import dev.stator.server.config.Endpoint;
+import dev.stator.server.formation.DiskQuestion;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.formation.JoinMessage;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** What a node does for those that come to its cluster, and for members with a new disk. */
+final class Newcomers implements ClusterFormation.Reception {
+    private final String name;
+    private final Genesis genesis;
+    private final KnownNodes nodes;
+    private final NodeAddresses addresses;
+    private final Supplier<Optional<NodeRuntime>> node;
+    private final BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane;
+
+    /**
+     * @param name of this node
+     * @param node empty while it starts
+     */
+    Newcomers(
+            String name,
+            Genesis genesis,
+            KnownNodes nodes,
+            NodeAddresses addresses,
+            Supplier<Optional<NodeRuntime>> node,
+            BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane) {
+        this.name = name;
+        this.genesis = genesis;
+        this.nodes = nodes;
+        this.addresses = addresses;
+        this.node = node;
+        this.controlPlane = controlPlane;
+    }
+
+    @Override
+    public boolean isStranger(String node) {
+        return nodes.present().named(node).isEmpty();
+    }
+
+    @Override
+    public Optional<DiskQuestion.Tell> tellOf(String member) {
+        return nodes.present()
+                .named(member)
+                .filter(known -> !known.name().equals(name) && !addresses.of(known).isEmpty())
+                .flatMap(known -> node.get().flatMap(runtime -> tellOf(known.node(), runtime)));
+    }
+
+    private Optional<DiskQuestion.Tell> tellOf(NodeId member, NodeRuntime runtime) {
+        OptionalLong lastGroup = runtime.lastGroupNow();
+        return lastGroup.isEmpty()
+                ? Optional.empty()
+                : runtime.lastRunOf(member)
+                        .map(lastRun ->
+                                new DiskQuestion.Tell(
+                                        name,
+                                        member,
+                                        lastRun,
+                                        lastGroup.getAsLong(),
+                                        runtime.featureLevel()));
+    }
+
+    @Override
+    public InetSocketAddress addressOf(String member) {
+        return addresses.of(nodes.present().named(member).orElseThrow()).getFirst().resolve();
+    }
+
+    @Override
+    public void join(ClusterNode asking, Consumer<JoinMessage> answer) {
+        controlPlane.accept(
+                new AdminRequest.AddNode(asking),
+                response -> {
+                    if (response instanceof AdminResponse.NodeAdded(NodeList all)) {
+                        answer.accept(
+                                new JoinMessage.Welcome(
+                                        name,
+                                        genesis,
+                                        new NodeList(
+                                                all.version(),
+                                                all.nodes().stream()
+                                                        .map(this::reachable)
+                                                        .toList())));
+                    } else if (response instanceof AdminResponse.Failed(var error)
+                            && error instanceof ApiError.Validation) {
+                        answer.accept(new JoinMessage.Refused(name, error.message()));
+                    } // Else nobody leads at present; it asks again.
+                });
+    }
+
+    /** The newcomer may have another configuration. */
+    private ClusterNode reachable(ClusterNode known) {
+        List<Endpoint> at = addresses.of(known);
+        return known.rpc().isEmpty() && !at.isEmpty() ? known.at(at.getFirst().toString()) : known;
+    }
+}

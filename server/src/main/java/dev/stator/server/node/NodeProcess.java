@@ -1,0 +1,406 @@
+package dev.stator.server.node;
+
+import dev.stator.core.routing.RouterLimits;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminAnswer;
+import dev.stator.core.wire.AdminMessage.AdminCall;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.NodeList;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+import dev.stator.server.config.NodeConfig;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.RunningServer;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.rpc.AnnouncedLevels;
+import dev.stator.server.rpc.HelloSender;
+import dev.stator.server.rpc.RpcMetrics;
+import dev.stator.server.rpc.RpcServer;
+import dev.stator.server.rpc.RpcTransport;
+import dev.stator.server.rpc.WallClocks;
+import dev.stator.server.runtime.ClusterNews;
+import dev.stator.server.runtime.LoopThread;
+import dev.stator.server.runtime.MonotonicClock;
+import dev.stator.server.runtime.NodePlan;
+import dev.stator.server.runtime.RouterCaches;
+import dev.stator.server.transport.Transport;
+import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.store.RocksPartitionStore;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One node of a cluster of processes: this process. */
+final class NodeProcess implements RunningServer {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+    private static final int SHARDS = 1;
+    private static final int RPC_LOOPS = 1;
+    private static final long CLOSE_MILLIS_MAX = 2_000;
+
+    private final NodeConfig config;
+    private final NodeSecurity security;
+    private final WallClocks clocks = new WallClocks();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile Optional<String> stopReason = Optional.empty();
+    private volatile Optional<NodeRuntime> node = Optional.empty();
+    private volatile Optional<RpcTransport> toOthers = Optional.empty();
+    private volatile Optional<Routers> routers = Optional.empty();
+    private final SilentNodes silentNodes =
+            new SilentNodes(lost -> routers.ifPresent(all -> all.disconnected(lost)));
+
+    /** What was started, to be closed the other way round. */
+    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+
+    private final ClientListener http;
+    private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
+
+    NodeProcess(NodeConfig config) throws StartException, InterruptedException {
+        this.config = config;
+        this.security = NodeSecurity.start(config);
+        parts.push(security);
+        try {
+            this.http = start();
+        } catch (IOException e) {
+            close();
+            throw StartFailures.ofDirectory(config.self().dataDir(), e);
+        } catch (StartException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private ClientListener start() throws StartException, IOException, InterruptedException {
+        NodeFiles files = openFiles();
+        MultiThreadIoEventLoopGroup group = startLoops();
+        RpcServer rpc = listenForNodes(group);
+        parts.push(rpc);
+        ClusterFormation formation = formation(files, rpc, group);
+        Genesis genesis = formation.await(rpc);
+        NodeId self = files.nodeId();
+        KnownNodes nodes = KnownNodes.open(files.disk(), genesis);
+        nodes.checkPlaceOf(config, self);
+        NodeAddresses addresses = new NodeAddresses(config);
+        security.tls().ifPresent(tls -> tls.know(nodes::nameOf));
+        BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane =
+                (request, then) ->
+                        routers.ifPresent(all -> all.administer(group.next(), request, then));
+        Thread answering =
+                formation.answerLater(
+                        new Newcomers(
+                                config.name(),
+                                genesis,
+                                nodes,
+                                addresses,
+                                () -> node,
+                                controlPlane));
+        parts.push(answering::interrupt);
+
+        AnnouncedLevels levels =
+                new AnnouncedLevels(offeredLevel(files), files.featureLevel(), this::raise);
+        RpcTransport transport =
+                new RpcTransport(
+                        new RpcTransport.Place(genesis.clusterId(), self, files.runs(), levels),
+                        addresses.others(nodes.present(), self),
+                        new RpcTransport.Io(group, security.tls(), clocks),
+                        envelope -> deliver(envelope, 0),
+                        new Losses());
+        parts.push(transport);
+        toOthers = Optional.of(transport);
+        Routers own =
+                new Routers(
+                        self,
+                        nodes.present().nodes(),
+                        config.access(),
+                        false,
+                        envelope -> sendOfRouter(envelope, transport),
+                        () -> new MonotonicClock()::nanos);
+        routers = Optional.of(own);
+        NodeRuntime runtime =
+                runtime(genesis, files, transport, own, new News(levels, transport, nodes, clocks));
+        parts.push(runtime);
+        parts.push(rpc::takeLast);
+        parts.push(runtime::handOver);
+        node = Optional.of(runtime);
+        runtime.raise(levels.inForce()); // It may have been heard before there was a node.
+        nodes.follow(present -> know(present, self, addresses));
+        rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
+        runtime.start();
+        ClusterNode place = ClusterJoin.self(config, files).inRack(config.self().rack());
+        OwnEntry announced = new OwnEntry(place, nodes, levels::inForce, controlPlane);
+        parts.push(announced.startIn(group.next()));
+        ClientListener server =
+                ClientListener.start(
+                        config.self().http(),
+                        config.access(),
+                        new RoleHandler(config.self(), own, runtime));
+        parts.push(server);
+        tellMetrics(server, runtime, rpc);
+        return server;
+    }
+
+    /** Of a node that belongs to a cluster, or is about to form one with others. */
+    private ClusterFormation formation(
+            NodeFiles files, RpcServer rpc, MultiThreadIoEventLoopGroup group)
+            throws StartException, IOException, InterruptedException {
+        HelloSender hellos = new HelloSender(group, security.tls());
+        if (config.whenEmpty().mayJoin() && ClusterJoin.isNeeded(config, files)) {
+            new ClusterJoin(config, files, hellos).run(rpc);
+        }
+        return new ClusterFormation(config, files, hellos);
+    }
+
+    private NodeRuntime runtime(
+            Genesis genesis, NodeFiles files, Transport transport, Routers own, ClusterNews news)
+            throws IOException {
+        return new NodeRuntime(
+                new NodePlan(
+                                config.name(),
+                                files.nodeId(),
+                                genesis.nodes(),
+                                SHARDS,
+                                Timing.DEFAULT,
+                                new RouterCaches(
+                                        own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS))
+                        .with(news),
+                files,
+                transport,
+                loop -> new LoopThread(config.name() + "-" + loop),
+                this::nodeFailed);
+    }
+
+    private void tellMetrics(ClientListener server, NodeRuntime runtime, RpcServer rpc)
+            throws StartException {
+        if (config.metrics().isPresent()) {
+            MetricsEndpoint endpoint =
+                    ProcessMetrics.listen(
+                            config.metrics().get(),
+                            server,
+                            List.of(runtime),
+                            List.of(),
+                            all -> {
+                                all.metricSnapshot(ProcessMetrics.roles(config.self()));
+                                RpcMetrics.addTo(all, rpc, security.tls(), clocks);
+                            });
+            parts.push(endpoint);
+            metrics = Optional.of(endpoint);
+        }
+    }
+
+    private NodeFiles openFiles() throws StartException, IOException, InterruptedException {
+        boolean hostsReplicas = config.self().roles().hostReplicas();
+        if (hostsReplicas) {
+            RocksPartitionStore.loadNativeLibrary();
+        }
+        if (config.whenEmpty().mayBeRefilled() && NodeFiles.isVacant(config.self().dataDir())) {
+            fillReplacedDisk();
+        }
+        NodeFiles files = NodeFiles.open(config.self().dataDir(), hostsReplicas);
+        parts.push(files);
+        return files;
+    }
+
+    private void fillReplacedDisk() throws StartException, IOException, InterruptedException {
+        FileDisk.createDirectories(config.self().dataDir());
+        MultiThreadIoEventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(RPC_LOOPS, NioIoHandler.newFactory());
+        try (RpcServer rpc = listenForNodes(group)) {
+            new DiskReplacement(config, new HelloSender(group, security.tls())).run(rpc);
+        } finally {
+            group.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .syncUninterruptibly();
+        }
+    }
+
+    /** The cluster has these nodes from now on. */
+    private void know(NodeList nodes, NodeId self, NodeAddresses addresses) {
+        if (nodes.find(self).isEmpty()) {
+            stop("the node was taken out of the cluster");
+            return;
+        }
+        toOthers.ifPresent(transport -> transport.become(addresses.others(nodes, self)));
+        routers.ifPresent(all -> all.know(nodes.nodes()));
+        node.ifPresent(runtime -> runtime.know(nodes));
+    }
+
+    /** The loops of the connections between nodes. */
+    private MultiThreadIoEventLoopGroup startLoops() {
+        MultiThreadIoEventLoopGroup group =
+                new MultiThreadIoEventLoopGroup(RPC_LOOPS, NioIoHandler.newFactory());
+        parts.push(() ->
+                group.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .syncUninterruptibly());
+        group.scheduleWithFixedDelay(
+                silentNodes::tick,
+                SilentNodes.TICK_MILLIS,
+                SilentNodes.TICK_MILLIS,
+                TimeUnit.MILLISECONDS);
+        return group;
+    }
+
+    /**
+     * The configuration may hold the level back, but not below what the directory is written by.
+     */
+    private int offeredLevel(NodeFiles files) {
+        int held = config.featureLevel().orElse(FeatureLevel.HIGHEST);
+        return Math.max(held, files.featureLevel());
+    }
+
+    private record News(
+            AnnouncedLevels levels, RpcTransport transport, KnownNodes nodes, WallClocks clocks)
+            implements ClusterNews {
+        @Override
+        public boolean mayLead() {
+            return clocks.isRight();
+        }
+
+        @Override
+        public int offeredLevel() {
+            return transport.offeredLevel();
+        }
+
+        @Override
+        public void levelInForce(int level) {
+            levels.raise(level);
+        }
+
+        @Override
+        public void nodesKnown(NodeList present) {
+            nodes.take(present);
+        }
+    }
+
+    /**
+     * A higher feature level is in force than this node knew. Its directory says so before anything
+     * of that level is written, and the others hear of it before they are sent any: once in the
+     * life of a level a loop waits for the disk.
+     */
+    private void raise(int level) {
+        node.ifPresent(runtime -> runtime.raise(level));
+        toOthers.ifPresent(RpcTransport::tellLevels);
+    }
+
+    private RpcServer listenForNodes(MultiThreadIoEventLoopGroup group) throws StartException {
+        try {
+            return new RpcServer(
+                    config.self().rpc().resolve(),
+                    new RpcTransport.Io(group, security.tls(), clocks));
+        } catch (IOException e) {
+            throw StartFailures.ofListening(config.self().rpc(), e);
+        }
+    }
+
+    /** A message of another node. */
+    private void receive(Envelope envelope, int wireBytes) {
+        silentNodes.heard(envelope.from().node());
+        deliver(envelope, wireBytes);
+    }
+
+    /** What a router asks goes elsewhere at once where the node that it asks is silent. */
+    private void sendOfRouter(Envelope envelope, Transport transport) {
+        if (silentNodes.isSilent(envelope.to().node())) {
+            routers.ifPresent(all -> all.undelivered(envelope));
+        } else {
+            transport.send(envelope);
+        }
+    }
+
+    private void deliver(Envelope envelope, int wireBytes) {
+        if (envelope.to().role() == Address.Role.ROUTER) {
+            routers.ifPresent(all -> all.deliver(envelope));
+        } else {
+            node.ifPresent(runtime -> runtime.deliver(envelope, wireBytes));
+        }
+    }
+
+    private final class Losses implements RpcTransport.Losses {
+        @Override
+        public void undelivered(Envelope envelope) {
+            routers.ifPresent(all -> all.undelivered(envelope));
+        }
+
+        /** As the older node would answer if it knew the request. */
+        @Override
+        public void notUnderstood(Envelope envelope) {
+            if (envelope.message() instanceof AdminCall(long callId, var request)) {
+                deliver(
+                        new Envelope(
+                                envelope.to(),
+                                envelope.from(),
+                                new AdminAnswer(callId, FeatureLevel.answerOfOlder(request))),
+                        0);
+            } else {
+                undelivered(envelope);
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId lost) {
+            routers.ifPresent(all -> all.disconnected(lost));
+        }
+
+        @Override
+        public void forgetful(String reason) {
+            node.ifPresent(runtime -> Thread.ofVirtual().start(() -> runtime.forgetful(reason)));
+        }
+    }
+
+    private void nodeFailed(Throwable cause) {
+        stop("the node has stopped: " + cause);
+    }
+
+    private void stop(String reason) {
+        stopReason = Optional.of(reason);
+        stopped.countDown();
+    }
+
+    @Override
+    public InetSocketAddress httpAddress() {
+        return http.address();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> metricsAddress() {
+        return metrics.map(MetricsEndpoint::address);
+    }
+
+    @Override
+    public Optional<String> awaitStop() throws InterruptedException {
+        stopped.await();
+        return stopReason;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!closing.compareAndSet(false, true)) {
+            return;
+        }
+        while (!parts.isEmpty()) {
+            try {
+                parts.pop().close();
+            } catch (
+                    Exception e) { // AutoCloseable names no other; the rest is to be closed all the
+                // same.
+                LOG.warn("a part did not close in good order: {}", e.toString());
+            }
+        }
+        stopped.countDown();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.stator.server.node;
+
+import dev.stator.server.config.Endpoint;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.storage.disk.DamagedFileException;
+import dev.stator.storage.disk.DirectoryLockedException;
+import dev.stator.storage.disk.DiskSpace;
+import dev.stator.storage.disk.OtherFormatException;
+import dev.stator.storage.identity.MissingIdentityException;
+import dev.stator.storage.store.StoreException;
+import dev.stator.storage.wal.CorruptWalException;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** What went wrong at a start, in the words that the command turns into one line. */
+final class StartFailures {
+    private StartFailures() {}
+
+    static StartException ofDirectory(Path directory, IOException cause) {
+        String reason = String.valueOf(cause.getMessage());
+        if (!isDamage(cause) && DiskSpace.isExhaustedBy(cause, directory)) {
+            return new StartException(new StartFailure.DiskFull(directory, freeBytes(directory)));
+        }
+        return new StartException(
+                switch (cause) {
+                    case DirectoryLockedException locked ->
+                            new StartFailure.DirectoryInUse(directory, locked.holder());
+                    case AccessDeniedException denied -> new StartFailure.NoPermission(directory);
+                    case MissingIdentityException missing ->
+                            new StartFailure.OtherFormat(directory, reason);
+                    case DamagedFileException damaged ->
+                            new StartFailure.DamagedDirectory(directory, reason);
+                    case CorruptWalException corrupt ->
+                            new StartFailure.DamagedDirectory(directory, reason);
+                    case OtherFormatException other ->
+                            new StartFailure.OtherFormat(directory, reason);
+                    case StoreException store when reason.contains("Permission denied") ->
+                            new StartFailure.NoPermission(directory);
+                    case FileSystemException unusable ->
+                            new StartFailure.Other(
+                                    "the data directory %s cannot be used: %s"
+                                            .formatted(directory, reasonOf(unusable)));
+                    default -> new StartFailure.Other(directory + ": " + reason);
+                });
+    }
+
+    /** Whether files are missing or not as they were written: the directory is of no use. */
+    static boolean isDamage(IOException cause) {
+        return cause instanceof DamagedFileException
+                || cause instanceof MissingIdentityException
+                || cause instanceof CorruptWalException;
+    }
+
+    private static long freeBytes(Path directory) {
+        try {
+            return DiskSpace.of(directory).freeBytes();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    static String describe(Exception cause) {
+        return cause instanceof FileSystemException file
+                ? file.getFile() + ": " + reasonOf(file)
+                : String.valueOf(cause.getMessage());
+    }
+
+    /** These two tell no more than a name by themselves. */
+    private static String reasonOf(FileSystemException cause) {
+        return switch (cause) {
+            case NoSuchFileException _ -> "it is not there and cannot be made";
+            case FileAlreadyExistsException _ -> cause.getFile() + " is not a directory";
+            default -> String.valueOf(cause.getMessage());
+        };
+    }
+
+    static StartException ofListening(Endpoint endpoint, IOException cause) {
+        String reason = String.valueOf(cause.getMessage());
+        boolean taken =
+                (cause instanceof BindException && reason.contains("in use"))
+                        || reason.contains("Address already in use");
+        return new StartException(
+                taken
+                        ? new StartFailure.PortTaken(endpoint)
+                        : new StartFailure.CannotListen(endpoint, reason));
+    }
+}

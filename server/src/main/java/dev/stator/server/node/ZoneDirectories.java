@@ -1,0 +1,347 @@
+package dev.stator.server.node;
+
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.node.SideBySide.Outcome;
+import dev.stator.storage.disk.DamagedFileException;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.DurableFile;
+import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.identity.Replacement;
+import dev.stator.storage.identity.RunHistory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directories of an embedded cluster, one for each zone. Two of three hold all that was ever
+ * acknowledged, so one may be lost. One that was deleted or emptied is {@linkplain #fill filled}
+ * from the others. The node of one that is damaged, or was put back to an older copy, takes no
+ * part, since it may have forgotten a vote.
+ */
+final class ZoneDirectories {
+    private static final Logger LOG = LoggerFactory.getLogger(ZoneDirectories.class);
+    private static final String GENESIS_FILE = "cluster";
+
+    private final DataLocation data;
+    private final Map<String, NodeFiles> files = new LinkedHashMap<>();
+    private final Map<String, String> lost = new LinkedHashMap<>();
+
+    /** Deleted or emptied, with nothing left to look at. */
+    private final Set<String> vacant = new LinkedHashSet<>();
+
+    /** Those that are getting what the others hold. */
+    private final Set<String> unfilled = new LinkedHashSet<>();
+
+    ZoneDirectories(DataLocation data) {
+        this.data = data;
+    }
+
+    /** Those that take part, by zone. */
+    Map<String, NodeFiles> files() {
+        return files;
+    }
+
+    /** Why others do not, by zone. */
+    Map<String, String> lost() {
+        return lost;
+    }
+
+    Path directory(String zone) {
+        return root().resolve("zone-" + zone);
+    }
+
+    private Path root() {
+        return data instanceof DataLocation.Directory(Path path) ? path : Path.of("memory");
+    }
+
+    /**
+     * Opens the directories, and reads how the cluster began, or begins it where none of them
+     * belongs to one.
+     */
+    Genesis open() throws StartException, InterruptedException {
+        boolean formed = EmbeddedConfig.ZONES.stream().anyMatch(zone -> has(zone, GENESIS_FILE));
+        List<String> present = new ArrayList<>();
+        for (String zone : EmbeddedConfig.ZONES) {
+            if (formed && !has(zone, NodeIdentity.FILE_NAME)) {
+                // To open it would make it a new node's.
+                loseIdentity(zone);
+            } else {
+                present.add(zone);
+            }
+        }
+        Map<String, IOException> failures = new LinkedHashMap<>();
+        // Who has the first has them all: of two starts at once, one succeeds.
+        int first = Math.min(1, present.size());
+        openAll(present.subList(0, first), failures);
+        loseDamaged(failures, formed);
+        openAll(present.subList(first, present.size()), failures);
+        loseDamaged(failures, formed);
+        Genesis genesis = form(formed);
+        compareRuns();
+        return genesis;
+    }
+
+    private void loseIdentity(String zone) throws StartException {
+        if (NodeFiles.isVacant(directory(zone))) {
+            vacant.add(zone);
+            refuseTooFew();
+        } else {
+            lose(zone, "it has lost its identity");
+        }
+    }
+
+    /** Whether the zone's directory is to be {@linkplain #fill filled}. */
+    boolean isVacant(String zone) {
+        return vacant.contains(zone);
+    }
+
+    /**
+     * Makes a vacant directory that of its member again, whose node then fetches what the others
+     * hold.
+     *
+     * @param lastRun of the member's node that the others have heard of
+     * @param lastGroup of which it may have had a replica
+     */
+    NodeFiles fill(Genesis.Founder member, Genesis genesis, RunHistory lastRun, long lastGroup)
+            throws IOException, StartException {
+        Path directory = directory(member.name());
+        FileDisk.createDirectories(directory);
+        try (Disk disk = FileDisk.open(directory)) {
+            UUID node = new UUID(member.node().high(), member.node().low());
+            Replacement.prepare(disk, node, lastRun, lastGroup);
+        }
+        NodeFiles own = NodeFiles.open(directory);
+        files.put(member.name(), own);
+        writeGenesis(member.name(), own, genesis);
+        LOG.warn("{} was empty: it is filled from the other zones", directory);
+        return own;
+    }
+
+    private void openAll(List<String> zones, Map<String, IOException> failures)
+            throws InterruptedException {
+        SideBySide.open(zones, this::open)
+                .forEach((zone, outcome) -> {
+                    switch (outcome) {
+                        case Outcome.Opened<NodeFiles>(var own) -> files.put(zone, own);
+                        case Outcome.Failed<NodeFiles>(var cause) -> failures.put(zone, cause);
+                    }
+                });
+    }
+
+    private void loseDamaged(Map<String, IOException> failures, boolean formed)
+            throws StartException {
+        for (Map.Entry<String, IOException> failure : failures.entrySet()) {
+            if (!formed || !StartFailures.isDamage(failure.getValue())) {
+                throw StartFailures.ofDirectory(directory(failure.getKey()), failure.getValue());
+            }
+            lose(failure.getKey(), String.valueOf(failure.getValue().getMessage()));
+        }
+        failures.clear();
+    }
+
+    private boolean has(String zone, String file) {
+        return data instanceof DataLocation.Directory
+                && Files.exists(directory(zone).resolve(file));
+    }
+
+    private NodeFiles open(String zone) throws IOException {
+        return data instanceof DataLocation.Directory
+                ? NodeFiles.open(directory(zone))
+                : NodeFiles.inMemory();
+    }
+
+    /**
+     * Goes on without a zone.
+     *
+     * @throws StartException where too few are left
+     */
+    void lose(String zone, String reason) throws StartException {
+        lost.put(zone, reason);
+        vacant.remove(zone);
+        NodeFiles own = files.remove(zone);
+        if (own != null) {
+            closeQuietly(own);
+        }
+        refuseTooFew();
+        LOG.error("zone {} takes no part: {}: {}", zone, directory(zone), reason);
+    }
+
+    private void refuseTooFew() throws StartException {
+        if ((lost.size() + vacant.size()) * 2 > EmbeddedConfig.ZONES.size()) {
+            List<String> all = new ArrayList<>();
+            lost.forEach((each, why) -> all.add(directory(each) + ": " + why));
+            vacant.forEach(each -> all.add(directory(each) + ": it has been emptied"));
+            throw new StartException(
+                    new StartFailure.DamagedDirectory(
+                            root(),
+                            "two of the three zones must be whole. Put these back as they were: "
+                                    + String.join("; ", all)));
+        }
+    }
+
+    /**
+     * The zone has yet to get what the others hold.
+     *
+     * @throws StartException where another one is lost as well: nobody may have all
+     */
+    void markUnfilled(String zone) throws StartException {
+        vacant.remove(zone);
+        unfilled.add(zone);
+        if (unfilled.size() + lost.size() + vacant.size() > 1) {
+            throw new StartException(
+                    new StartFailure.DamagedDirectory(
+                            root(),
+                            "zone %s had not got all data back when another zone was lost. Put that one back as it was"
+                                    .formatted(zone)));
+        }
+    }
+
+    /** What to tell the operator of the zones that are lost, or not whole yet. */
+    List<String> warnings() {
+        List<String> all = new ArrayList<>(warningsOfLost());
+        for (String zone : unfilled) {
+            all.add(
+                    "zone %s was empty and gets its data from the other two. Neither may be lost before stator_replicas_incomplete is 0 (at --metrics-port)."
+                            .formatted(zone));
+        }
+        return all;
+    }
+
+    private List<String> warningsOfLost() {
+        return lost.entrySet().stream()
+                .map(zone ->
+                        "zone %s takes no part. %s: %s. The other two hold all data, and none of them may be lost now: copy them. To have three again, stop Stator and delete that directory: the next start fills it anew."
+                                .formatted(
+                                        zone.getKey(), directory(zone.getKey()), zone.getValue()))
+                .toList();
+    }
+
+    private Genesis form(boolean formed) throws StartException {
+        Optional<Genesis> known = Optional.empty();
+        for (Map.Entry<String, NodeFiles> node : files.entrySet()) {
+            Optional<Genesis> own = readGenesis(node.getKey(), node.getValue());
+            if (own.isPresent() && known.isPresent() && !own.equals(known)) {
+                throw new StartException(
+                        new StartFailure.NotInCluster(
+                                directory(node.getKey())
+                                        + " belongs to another cluster than the directories beside"
+                                        + " it"));
+            }
+            known = known.isPresent() ? known : own;
+        }
+        if (formed && known.isEmpty()) {
+            throw new StartException(
+                    new StartFailure.DamagedDirectory(
+                            directory(EmbeddedConfig.ZONES.getFirst()),
+                            "none of the directories knows its cluster: the files '"
+                                    + GENESIS_FILE
+                                    + "' are damaged"));
+        }
+        Genesis genesis = known.orElseGet(this::newGenesis);
+        for (Map.Entry<String, NodeFiles> node : List.copyOf(files.entrySet())) {
+            if (genesis.lists(node.getKey(), node.getValue().nodeId())) {
+                writeGenesis(node.getKey(), node.getValue(), genesis);
+            } else {
+                lose(node.getKey(), "it is a new node's, not that of the member that was here");
+            }
+        }
+        return genesis;
+    }
+
+    private Genesis newGenesis() {
+        List<Genesis.Founder> members = new ArrayList<>();
+        files.forEach((zone, node) -> members.add(new Genesis.Founder(zone, zone, node.nodeId())));
+        return new Genesis(UUID.randomUUID(), members);
+    }
+
+    /** Empty also where it is damaged: it never changes, and others have it. */
+    private Optional<Genesis> readGenesis(String zone, NodeFiles node) throws StartException {
+        try {
+            return new DurableFile(node.disk(), GENESIS_FILE).read().map(Genesis::decode);
+        } catch (DamagedFileException e) {
+            LOG.warn("{} is written again: {}", directory(zone), e.getMessage());
+            return Optional.empty();
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(directory(zone), e);
+        }
+    }
+
+    private void writeGenesis(String zone, NodeFiles node, Genesis genesis) throws StartException {
+        try {
+            if (readGenesis(zone, node).isEmpty()) {
+                new DurableFile(node.disk(), GENESIS_FILE).replace(genesis.encode());
+            }
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(directory(zone), e);
+        }
+    }
+
+    /** None of the directories may be an older copy of what the others know. */
+    private void compareRuns() throws StartException {
+        for (String witness : List.copyOf(files.keySet())) {
+            Map<UUID, RunHistory> others = new LinkedHashMap<>();
+            Map<UUID, String> zones = new LinkedHashMap<>();
+            files.forEach((zone, node) -> {
+                if (!zone.equals(witness)) {
+                    UUID id = new UUID(node.nodeId().high(), node.nodeId().low());
+                    others.put(id, node.runs());
+                    zones.put(id, zone);
+                }
+            });
+            if (!admits(witness, others)) {
+                for (Map.Entry<UUID, String> other : zones.entrySet()) {
+                    UUID id = other.getKey();
+                    if (!admits(witness, Map.of(id, Objects.requireNonNull(others.get(id))))) {
+                        forget(other.getValue(), witness);
+                    }
+                }
+            }
+        }
+    }
+
+    /** A zone that has been lost meanwhile objects to nothing. */
+    private boolean admits(String zone, Map<UUID, RunHistory> runs) throws StartException {
+        NodeFiles node = files.get(zone);
+        try {
+            return node == null || node.peerRuns().admit(runs);
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(directory(zone), e);
+        }
+    }
+
+    private void forget(String zone, String witness) throws StartException {
+        String reason =
+                "zone %s knows runs of it that it has not: it was put back to an older copy, and has lost what it voted for"
+                        .formatted(witness);
+        try {
+            Objects.requireNonNull(files.get(zone)).markForgetful(reason);
+        } catch (IOException e) {
+            throw StartFailures.ofDirectory(directory(zone), e);
+        }
+        lose(zone, reason);
+    }
+
+    static void closeQuietly(NodeFiles files) {
+        try {
+            files.close();
+        } catch (IOException e) {
+            LOG.warn("closing a data directory failed: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.stator.server.runtime;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a node is started with.
+ *
+ * @param name for people
+ * @param founders the nodes that the cluster began with, in an order that all nodes share
+ * @param shards the same number on all nodes
+ * @param indexes shared by all nodes of a cluster that is in one process
+ */
+public record NodePlan(
+        String name,
+        NodeId self,
+        List<ClusterNode> founders,
+        int shards,
+        Timing timing,
+        RouterCaches caches,
+        Optional<IndexProgress> indexes,
+        ClusterNews news) {
+    public NodePlan {
+        founders = List.copyOf(founders);
+    }
+
+    /** In a cluster of several processes. */
+    public NodePlan(
+            String name,
+            NodeId self,
+            List<ClusterNode> founders,
+            int shards,
+            Timing timing,
+            RouterCaches caches) {
+        this(name, self, founders, shards, timing, caches, Optional.empty(), ClusterNews.NONE);
+    }
+
+    public NodePlan with(ClusterNews others) {
+        return new NodePlan(name, self, founders, shards, timing, caches, indexes, others);
+    }
+
+    public List<NodeId> nodeIds() {
+        return founders.stream().map(ClusterNode::node).toList();
+    }
+}
