@@ -36,7 +36,10 @@ final class Frames {
 
     static final int LAST_PART = 2;
 
-    /** A sign of life, and what {@link WallClocks#word} says or nothing. */
+    /**
+     * A sign of life. It may carry a {@linkplain WallClocks#word word} from the end that connects,
+     * and the answer to that from the other one; earlier versions pass over answers.
+     */
     static final int ALIVE = 3;
 
     /** The greeting was refused; the content says why, in UTF-8. */

@@ -325,6 +325,8 @@ final class RpcPeer {
                 accepted(ctx, AnnouncedLevels.Told.decode(frame.content()));
             } else if (frame.kind() == Frames.STOPPING && accepted) {
                 sendLast(ctx);
+            } else if (frame.kind() == Frames.ALIVE && accepted) {
+                io.clocks().hearAnswer(opening.to(), frame.content());
             }
         }
 

@@ -230,7 +230,7 @@ public final class RpcServer implements AutoCloseable {
             }
             if (frame.kind() == Frames.ALIVE) {
                 if (!isNewcomer) {
-                    clocks.hear(messages.from(), frame.content());
+                    answerTime(ctx, clocks.hear(messages.from(), frame.content()));
                 }
                 return;
             }
@@ -241,6 +241,12 @@ public final class RpcServer implements AutoCloseable {
             Envelope envelope = MessageCodec.decode(content);
             if (mayTell(ctx, messages.from(), envelope.message())) {
                 deliver(messages, own, envelope, content.length);
+            }
+        }
+
+        private void answerTime(ChannelHandlerContext ctx, byte[] answer) {
+            if (answer.length > 0 && ctx.channel().isWritable()) {
+                ctx.writeAndFlush(Frames.of(ctx.alloc(), Frames.ALIVE, answer));
             }
         }
 

@@ -3,8 +3,8 @@ package dev.stator.server.rpc;
 import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -14,6 +14,10 @@ import org.slf4j.LoggerFactory;
  * How far the wall clock of this node is off those of the others, which tell theirs over their
  * connections. Items get their timestamps from the leaders' clocks, so a node whose clock is wrong
  * is not to lead. By any thread.
+ *
+ * <p>A word that is held up on its way makes its sender's clock look late. So the words of another
+ * node prove only how far that one is ahead; how far it is behind is proved by its answers, which
+ * say how the words of this node looked there. No delay makes a right clock wrong.
  */
 public final class WallClocks {
     private static final Logger LOG = LoggerFactory.getLogger(WallClocks.class);
@@ -23,33 +27,42 @@ public final class WallClocks {
     /** From the clocks in the middle. */
     static final long OFF_MILLIS_MAX = 500;
 
-    /** A word that is held up on its way makes a clock look late, so of some the best counts. */
+    /** Of so many words, and of so many answers, the one counts that was held up least. */
     private static final int WORDS = 5;
 
     private static final long FORGOTTEN_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final LongSupplier wallMillis;
     private final LongSupplier nanos;
-    private final Map<NodeId, Words> heard = new ConcurrentHashMap<>();
+    private final Map<NodeId, Words> heard = new HashMap<>();
     private volatile long offMillis;
 
-    /** What one node has said lately: its clock minus the own one. */
+    /** The last differences between the clock of a sender and that of a receiver. */
+    private static final class Leads {
+        private final long[] millis = new long[WORDS];
+        private long count;
+
+        void add(long leadMillis) {
+            millis[(int) (count++ % WORDS)] = leadMillis;
+        }
+
+        long best() {
+            return Arrays.stream(millis, 0, (int) Math.min(count, WORDS)).max().orElse(0);
+        }
+    }
+
+    /** What one node has said lately. */
     private static final class Words {
-        private final long[] offsets = new long[WORDS];
-        private int count;
+        private final Leads its = new Leads();
+        private final Leads own = new Leads();
         private long lastNanos;
 
-        synchronized void add(long offset, long nowNanos) {
-            offsets[count++ % WORDS] = offset;
-            lastNanos = nowNanos;
-        }
-
-        synchronized boolean isOld(long nowNanos) {
-            return nowNanos - lastNanos >= FORGOTTEN_NANOS;
-        }
-
-        synchronized long best() {
-            return Arrays.stream(offsets, 0, Math.min(count, WORDS)).max().orElse(0);
+        /** Its clock minus the own one. */
+        long offset() {
+            if (own.count == 0 && its.count >= WORDS) {
+                return its.best(); // An earlier version does not answer.
+            }
+            return its.best() >= own.best() ? Math.max(its.best(), 0) : -Math.max(own.best(), 0);
         }
     }
 
@@ -64,21 +77,45 @@ public final class WallClocks {
 
     /** What this node says. */
     byte[] word() {
-        return ByteBuffer.allocate(Long.BYTES).putLong(wallMillis.getAsLong()).array();
+        return encode(wallMillis.getAsLong());
     }
 
-    /** What another node says; one of an earlier version says nothing. */
-    void hear(NodeId node, byte[] word) {
-        if (word.length == Long.BYTES) {
-            long offset = ByteBuffer.wrap(word).getLong() - wallMillis.getAsLong();
-            heard.computeIfAbsent(node, _ -> new Words()).add(offset, nanos.getAsLong());
+    private static byte[] encode(long millis) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
+    }
+
+    /**
+     * What another node says; a mere sign of life says nothing.
+     *
+     * @return the answer, or no bytes
+     */
+    synchronized byte[] hear(NodeId node, byte[] word) {
+        if (word.length != Long.BYTES) {
+            return new byte[0];
+        }
+        long leadMillis = ByteBuffer.wrap(word).getLong() - wallMillis.getAsLong();
+        wordsOf(node).its.add(leadMillis);
+        judge();
+        return encode(leadMillis);
+    }
+
+    /** What another node answers to a word of this one. */
+    synchronized void hearAnswer(NodeId node, byte[] answer) {
+        if (answer.length == Long.BYTES) {
+            wordsOf(node).own.add(ByteBuffer.wrap(answer).getLong());
             judge();
         }
     }
 
-    private synchronized void judge() {
+    private Words wordsOf(NodeId node) {
+        Words words = heard.computeIfAbsent(node, _ -> new Words());
+        words.lastNanos = nanos.getAsLong();
+        return words;
+    }
+
+    private void judge() {
         long now = nanos.getAsLong();
-        heard.values().removeIf(words -> words.isOld(now));
+        heard.values().removeIf(words -> now - words.lastNanos >= FORGOTTEN_NANOS);
         boolean wasRight = isRight();
         offMillis = heard.size() < 2 ? 0 : -middle();
         if (wasRight && !isRight()) {
@@ -95,9 +132,7 @@ public final class WallClocks {
         long[] offsets = new long[heard.size() + 1];
         int i = 0;
         for (Words words : heard.values()) {
-            if (i < offsets.length - 1) {
-                offsets[i++] = words.best();
-            }
+            offsets[i++] = words.offset();
         }
         Arrays.sort(offsets);
         long lower = offsets[(offsets.length - 1) / 2];

@@ -17,7 +17,17 @@ class WallClocksTest {
 
     /** The other node's clock is so much ahead. */
     private void hear(NodeId node, long aheadMillis) {
-        clocks.hear(node, ByteBuffer.allocate(8).putLong(wallMillis + aheadMillis).array());
+        hear(node, aheadMillis, 0);
+    }
+
+    /** A word in each direction, both so long on their way. */
+    private void hear(NodeId node, long aheadMillis, long delayMillis) {
+        WallClocks other = new WallClocks(() -> wallMillis + aheadMillis, () -> nanos);
+        byte[] its = other.word();
+        byte[] own = clocks.word();
+        wallMillis += delayMillis;
+        clocks.hear(node, its);
+        clocks.hearAnswer(node, other.hear(new NodeId(0, 3), own));
     }
 
     @Test
@@ -45,14 +55,35 @@ class WallClocksTest {
     }
 
     @Test
-    void aWordThatCameLateSaysLittle() {
-        for (int i = 0; i < 4; i++) {
-            hear(A, -3_000);
-            hear(B, -3_000);
+    void noDelayMakesARightClockWrong() {
+        for (int i = 0; i < 10; i++) {
+            hear(A, 0, 3_000);
+            hear(B, 0, 3_000);
+            assertThat(clocks.offMillis()).isZero();
         }
-        hear(A, -1);
-        hear(B, -2);
-        assertThat(clocks.isRight()).isTrue();
+    }
+
+    @Test
+    void aClockThatJumpsAheadIsWrongWithTheNextWordsAndStaysSoWhereOthersAreLate() {
+        hear(A, 0);
+        hear(B, 0);
+        hear(A, -800, 100);
+        hear(B, -800, 100);
+        assertThat(clocks.offMillis()).isEqualTo(700);
+        hear(A, -800, 3_000);
+        hear(B, -800, 3_000);
+        assertThat(clocks.offMillis()).isEqualTo(700);
+    }
+
+    @Test
+    void ofNodesThatNeverAnswerTheBestOfFiveWordsCounts() {
+        for (long lateMillis : new long[] {3_000, 900, 3_000, 3_000, 3_000}) {
+            assertThat(clocks.isRight()).isTrue();
+            byte[] word = ByteBuffer.allocate(8).putLong(wallMillis - lateMillis).array();
+            clocks.hear(A, word);
+            clocks.hear(B, word);
+        }
+        assertThat(clocks.offMillis()).isEqualTo(900);
     }
 
     @Test
