@@ -3,21 +3,30 @@ package dev.stator.core.autoadmin;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Which nodes are there, and how long the others have been away. */
 final class Presence implements Succession.Nodes {
     private final Tenure tenure;
     private final Map<NodeId, Long> awaySinceNanos = new HashMap<>();
 
+    /** Of those that are away, the ones that others stand in for. */
+    private final Set<NodeId> absent = new HashSet<>();
+
     Presence(Tenure tenure) {
         this.tenure = tenure;
     }
 
-    /** To be called often. */
-    void watch() {
+    /**
+     * To be called often.
+     *
+     * @return whether a node has become {@linkplain #isAbsent absent} since the last call
+     */
+    boolean watch() {
         awaySinceNanos.keySet().removeIf(node -> tenure.records().nodes().find(node).isEmpty());
         for (ClusterNode node : all()) {
             if (tenure.feed().isAway(node.node())) {
@@ -28,6 +37,8 @@ final class Presence implements Succession.Nodes {
                 tenure.journal().note("node '%s' is back".formatted(node.name()));
             }
         }
+        absent.removeIf(node -> !isAbsent(node));
+        return absent.addAll(awaySinceNanos.keySet().stream().filter(this::isAbsent).toList());
     }
 
     @Override

@@ -37,7 +37,7 @@ final class Relocation {
 
     static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How often all groups are looked at, while there may be something to do. */
+    /** How often all groups are looked at; and at once when a stand-in becomes due. */
     private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Tenure tenure;
@@ -74,7 +74,9 @@ final class Relocation {
         if (!mayMove) {
             return;
         }
-        presence.watch();
+        if (presence.watch()) {
+            lookAtNanos = tenure.nowNanos();
+        }
         if (tenure.records().isInDoubt()) {
             return; // Another auto-admin may lead, and what this one knows may be old.
         }

@@ -474,10 +474,16 @@ final class Tenure {
         }
     }
 
-    /** By what this auto-admin remembers, once it is certain that it still leads. */
+    /**
+     * By what this auto-admin remembers, once it has read all and is certain that it still leads.
+     */
     private void answerSafely(Supplier<AdminResponse> answer, Consumer<AdminResponse> reply) {
         records.confirm(
-                () -> reply.accept(answer.get()),
+                () ->
+                        reply.accept(
+                                loaded
+                                        ? answer.get()
+                                        : new AdminResponse.NotLeader(Optional.empty())),
                 () -> reply.accept(new AdminResponse.NotLeader(Optional.empty())));
     }
 

@@ -8,10 +8,12 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest.AddNode;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminMessage.AdminRequest.DrainNode;
 import dev.stator.core.wire.AdminMessage.AdminRequest.ListEvents;
+import dev.stator.core.wire.AdminMessage.AdminRequest.ListGroups;
 import dev.stator.core.wire.AdminMessage.AdminRequest.ListNodes;
 import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
 import dev.stator.core.wire.AdminMessage.AdminRequest.ReplaceNode;
@@ -34,6 +36,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas move between the two nodes of zone a; the auto-admin of zone b leads. */
 class RelocationTest {
@@ -284,6 +288,46 @@ class RelocationTest {
         world.run(40_000);
         assertThat(events())
                 .containsOnlyOnce("no node can stand in for node '%s'".formatted(NODE_C));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300, 600})
+    void aStandInIsAskedForAsSoonAsItIsDue(int laterMillis) {
+        begin();
+        join();
+        world.run(10_000 + laterMillis);
+        world.crash(NODE_A);
+        world.transmitted.clear();
+        for (int i = 0; i < 4_000 && sent(ChangeMembers.class).isEmpty(); i++) {
+            world.run(10);
+        }
+        long askedAtMillis = world.wallMillis();
+        ClusterEvent away =
+                ((AdminResponse.Events) world.ask(new ListEvents()))
+                        .events().stream()
+                                .filter(event ->
+                                        event.text().equals("node '%s' is away".formatted(ALPHA)))
+                                .findFirst()
+                                .orElseThrow();
+        assertThat(askedAtMillis - away.atMillis()).isBetween(30_000L, 30_060L);
+    }
+
+    @Test
+    void aNewAutoAdminListsAllGroupsOrNone() {
+        begin();
+        world.lead(NODE_C);
+        for (long call = -1; call >= -100; call--) {
+            world.transmit(
+                    new Envelope(
+                            new Address(NODE_C, Address.Role.ROUTER, 0),
+                            Address.admin(NODE_C),
+                            new AdminCall(call, new ListGroups(0, 100))));
+            world.run(1);
+        }
+        assertThat(world.answers.values())
+                .filteredOn(AdminResponse.Groups.class::isInstance)
+                .extracting(answer -> ((AdminResponse.Groups) answer).groups().size())
+                .containsOnly(GROUPS + 1);
     }
 
     @Test
