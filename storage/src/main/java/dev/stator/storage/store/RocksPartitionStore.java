@@ -55,6 +55,9 @@ public final class RocksPartitionStore implements PartitionStore {
     /** RocksDB slows writes down from 20 on. */
     private static final int NEWEST_FILES_MAX = 12;
 
+    /** Deleted rows that are passed over to find out whether a range is empty. */
+    private static final int SKIPPED_KEYS_MAX = 1_000;
+
     private static final long ROOM_MILLIS_MAX = 60_000;
     private static final long ROOM_LOOK_MILLIS = 20;
 
@@ -165,8 +168,9 @@ public final class RocksPartitionStore implements PartitionStore {
         guard.enter();
         try (WriteBatch writes = new WriteBatch(expectedBytes(batches))) {
             synchronized (space) {
-                for (StoreBatch batch : batches) {
-                    addChanges(batch, writes);
+                for (int i = 0; i < batches.size(); i++) {
+                    addRangeDeletes(batches.get(i), batches.subList(0, i), writes);
+                    addWrites(batches.get(i), writes);
                 }
             }
             for (StoreBatch batch : last) {
@@ -211,10 +215,43 @@ public final class RocksPartitionStore implements PartitionStore {
         return (int) Math.min(bytes, RESERVED_BYTES_MAX);
     }
 
-    private void addChanges(StoreBatch batch, WriteBatch writes) throws RocksDBException {
+    /**
+     * Where a snapshot begins, a range without rows gets no tombstone: ingested files would lie
+     * above it, and be written again by compactions.
+     *
+     * @param before the batches that precede this one in the same write
+     */
+    private void addRangeDeletes(StoreBatch batch, List<StoreBatch> before, WriteBatch writes)
+            throws RocksDBException {
         for (RangeDelete delete : batch.rangeDeletes()) {
-            writes.deleteRange(items, delete.range().from(), delete.range().to());
+            boolean beginsSnapshot = new StorePosition(batch.appliedLsn(), batch.state()).isVoid();
+            StoreRange range = delete.range();
+            if (!beginsSnapshot || mayHaveRows(range) || writesInto(range, before)) {
+                writes.deleteRange(items, range.from(), range.to());
+            }
         }
+    }
+
+    private boolean mayHaveRows(StoreRange range) {
+        try (ReadOptions options = new ReadOptions().setMaxSkippableInternalKeys(SKIPPED_KEYS_MAX);
+                Slice lower = new Slice(range.from());
+                Slice upper = new Slice(range.to());
+                RocksIterator iterator = iterator(options, lower, upper)) {
+            iterator.seekToFirst();
+            iterator.status();
+            return iterator.isValid();
+        } catch (RocksDBException unknown) { // Too many deleted rows, or damaged ones.
+            return true;
+        }
+    }
+
+    private static boolean writesInto(StoreRange range, List<StoreBatch> batches) {
+        return batches.stream()
+                .flatMap(batch -> batch.writes().stream())
+                .anyMatch(write -> range.contains(write.key()));
+    }
+
+    private void addWrites(StoreBatch batch, WriteBatch writes) throws RocksDBException {
         for (StoreWrite write : batch.writes()) {
             switch (write) {
                 case StoreWrite.Put(var key, var value) ->
@@ -395,7 +432,7 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     /** Of level 0; none where that cannot be told. */
-    private int newestFiles() {
+    int newestFiles() {
         if (!guard.tryEnter()) {
             return 0;
         }

@@ -3,6 +3,7 @@ package dev.stator.storage.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreValue;
@@ -41,6 +42,38 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
         byte[] stored = ChecksummedValue.encode(key, StoreValue.of(key("2")));
         stored[0] ^= 8;
         ((RocksPartitionStore) store).writeRaw(key, stored);
+    }
+
+    private static StoreBatch beginningOfSnapshot(String from, String to) {
+        List<RangeDelete> all = List.of(new RangeDelete(key(from), key(to)));
+        return new StoreBatch(1, 0, StorePosition.VOID.state(), List.of(), all);
+    }
+
+    private static List<StoreWrite> row(String key) {
+        return List.of(new StoreWrite.Put(key(key), key("1")));
+    }
+
+    @Test
+    void aSnapshotIntoAnEmptyRangeLeavesNothingToCompact() throws IOException {
+        store().write(List.of(beginningOfSnapshot("a", "z")));
+        store().flush();
+        StoreFile file = store().newFile();
+        file.append(row("k"));
+        file.finish();
+        store().ingest(file);
+        assertThat(((RocksPartitionStore) store()).newestFiles()).isZero();
+    }
+
+    @Test
+    void aSnapshotRemovesStoredRowsAndThoseOfTheSameWrite() throws IOException {
+        store().write(List.of(new StoreBatch(1, 1, row("b"), List.of())));
+        store().write(
+                        List.of(
+                                new StoreBatch(1, 2, row("x"), List.of()),
+                                beginningOfSnapshot("a", "m"),
+                                beginningOfSnapshot("m", "z")));
+        assertThat(store().get(key("b"))).isNull();
+        assertThat(store().get(key("x"))).isNull();
     }
 
     @Test
