@@ -5,27 +5,27 @@ import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.PushPieces;
 import dev.stator.core.wire.MetadataMessage.PushTables;
-import dev.stator.core.wire.MetadataMessage.TableEntry;
+import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
 import dev.stator.core.wire.NodeRole;
-import dev.stator.model.table.PartitionDescriptor;
-import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.model.table.TableStatus;
-import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,12 +34,9 @@ import java.util.function.LongSupplier;
  * changed and the node has not confirmed, and a slice of all tables in turn. So a node that was
  * away or started anew is told everything in time, by the same work as one that missed nothing
  * (constant work); one that says it does not know everything yet is told slice after slice without
- * pause.
+ * pause. From feature level 6 on a table that does not fit into a push goes on in the next one.
  */
 final class MemDsFeed {
-    /** Tables of a slice, and changed tables of a push: at most some 100 KB each. */
-    static final int SLICE_TABLES = 32;
-
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** After this a push that was not confirmed is taken for lost. */
@@ -57,12 +54,39 @@ final class MemDsFeed {
     private final LongSupplier callIds;
     private final KnownReports<GroupRoute> routes;
     private final Consumer<Envelope> send;
-    private final NavigableMap<TableId, TableRecord> published = new TreeMap<>();
+    private final IntSupplier level;
+    private final NavigableMap<TableId, PublishedTable> published = new TreeMap<>();
     private final NavigableMap<NodeId, Listener> listeners = new TreeMap<>();
     private long changes;
 
-    /** Who it is that speaks, and how. */
-    record Voice(Address self, long term, LongSupplier callIds, Consumer<Envelope> send) {}
+    /**
+     * Who it is that speaks, and how.
+     *
+     * @param level the feature level that is in force
+     */
+    record Voice(
+            Address self,
+            long term,
+            LongSupplier callIds,
+            Consumer<Envelope> send,
+            IntSupplier level) {}
+
+    /** The changes of a table above one number, and up to another. */
+    private record Changes(long after, long upTo) {}
+
+    /**
+     * How far the slices have come.
+     *
+     * @param tables all up to this one are told
+     * @param change of the next table, the partitions up to this change are told
+     */
+    private record Cursor(TableId tables, TableId next, long change) {
+        static final Cursor START = after(TableSlice.START);
+
+        static Cursor after(TableId table) {
+            return new Cursor(table, TableSlice.START, 0);
+        }
+    }
 
     MemDsFeed(
             Voice voice, Agenda agenda, KnownReports<GroupRoute> routes, List<ClusterNode> nodes) {
@@ -70,6 +94,7 @@ final class MemDsFeed {
         this.term = voice.term();
         this.callIds = voice.callIds();
         this.send = voice.send();
+        this.level = voice.level();
         this.agenda = agenda;
         this.routes = routes;
         become(nodes);
@@ -88,23 +113,28 @@ final class MemDsFeed {
     /** The table takes requests, as it is in this record. */
     void publish(TableRecord record) {
         // Not by the version alone: what was told in advance may not be what became of it.
-        if (!record.equals(published.get(record.id()))) {
-            published.put(record.id(), record);
-            changed(record.id());
+        PublishedTable table = published.get(record.id());
+        if (table == null || !record.equals(table.record())) {
+            long before = changes;
+            published
+                    .computeIfAbsent(record.id(), _ -> new PublishedTable(record, routes))
+                    .become(record, () -> ++changes);
+            changed(record.id(), before);
         }
     }
 
     /** The table takes no requests, or no more. */
     void withdraw(TableId table) {
         published.remove(table);
-        changed(table);
+        changed(table, changes);
     }
 
-    private void changed(TableId table) {
-        changes++;
+    private void changed(TableId table, long after) {
+        Changes latest = new Changes(after, ++changes);
         for (Listener listener : listeners.values()) {
             if (listener.mayKnowTables()) {
-                listener.unconfirmed.put(table, changes);
+                listener.unconfirmed.merge(
+                        table, latest, (earlier, _) -> new Changes(earlier.after(), latest.upTo()));
                 // After the current step: a slice names all tables there are, and this one may be
                 // the first of many that were just read.
                 agenda.next(listener::pushIfIdle);
@@ -171,18 +201,6 @@ final class MemDsFeed {
         listeners.values().forEach(Listener::tick);
     }
 
-    /** A table whose creation is being completed is told as the active one that it becomes. */
-    private TableEntry entry(TableRecord record) {
-        TableDescriptor table = record.table();
-        List<GroupRoute> known = new ArrayList<>();
-        for (PartitionDescriptor partition : table.allPartitions()) {
-            routes.find(new GroupId(partition.groupId())).ifPresent(known::add);
-        }
-        boolean creating = table.status() == TableStatus.CREATING;
-        return new TableEntry(
-                creating ? table.withStatus(TableStatus.ACTIVE) : table, record.version(), known);
-    }
-
     /** One MemDS node. */
     private final class Listener {
         private final NodeId node;
@@ -193,12 +211,14 @@ final class MemDsFeed {
         /** Where it is none, whether it has confirmed that it knows nothing. */
         private boolean isEmpty;
 
-        /** Changed tables, each with the number of the change that was not confirmed. */
-        private final NavigableMap<TableId, Long> unconfirmed = new TreeMap<>();
+        /** Changed tables, each with its changes that were not confirmed. */
+        private final NavigableMap<TableId, Changes> unconfirmed = new TreeMap<>();
 
+        /** Up to which change the push that is under way tells each of these. */
         private final NavigableMap<TableId, Long> told = new TreeMap<>();
-        private TableId sliceTold = TableSlice.START;
-        private TableId slice = TableSlice.START;
+
+        private Cursor sliceTold = Cursor.START;
+        private Cursor slice = Cursor.START;
         private long underWay;
         private long sentAtNanos;
 
@@ -226,7 +246,7 @@ final class MemDsFeed {
             if (holdsTables != isMemDs) {
                 holdsTables = isMemDs;
                 isEmpty = false;
-                sliceTold = TableSlice.START;
+                sliceTold = Cursor.START;
                 underWay = 0;
                 complete = 0;
                 proving = 0;
@@ -254,39 +274,65 @@ final class MemDsFeed {
         }
 
         void push() {
-            List<TableEntry> changed = new ArrayList<>();
+            boolean isInPieces = level.getAsInt() >= FeatureLevel.PARTITIONS_APART;
+            PushDraft changed = new PushDraft(isInPieces);
             List<TableId> removed = new ArrayList<>();
             told.clear();
-            for (Map.Entry<TableId, Long> change : unconfirmed.entrySet()) {
-                if (told.size() == SLICE_TABLES || !holdsTables) {
+            for (Map.Entry<TableId, Changes> change : unconfirmed.entrySet()) {
+                if (told.size() == PushDraft.TABLES_MAX || changed.isFull() || !holdsTables) {
                     break;
                 }
-                told.put(change.getKey(), change.getValue());
-                TableRecord record = published.get(change.getKey());
-                if (record == null) {
+                PublishedTable table = published.get(change.getKey());
+                long upTo = change.getValue().upTo();
+                if (table == null) {
                     removed.add(change.getKey());
                 } else {
-                    changed.add(entry(record));
+                    upTo = changed.add(table, change.getValue().after()).orElse(upTo);
                 }
+                told.put(change.getKey(), upTo);
             }
             underWay = callIds.getAsLong();
             sentAtNanos = agenda.nowNanos();
-            TableSlice next = holdsTables ? nextSlice() : TableSlice.NOTHING;
-            PushTables push = new PushTables(underWay, term, proven, changed, removed, next);
-            send.accept(new Envelope(self, Address.memDs(node), push));
+            PushDraft sliced = new PushDraft(isInPieces);
+            TableSlice next = holdsTables ? nextSlice(sliced) : TableSlice.NOTHING;
+            PushTables push =
+                    new PushTables(underWay, term, proven, changed.tables(), removed, next);
+            List<TablePiece> pieces = new ArrayList<>(changed.pieces());
+            pieces.addAll(sliced.pieces());
+            send.accept(
+                    new Envelope(
+                            self,
+                            Address.memDs(node),
+                            isInPieces ? new PushPieces(push, pieces) : push));
         }
 
-        private TableSlice nextSlice() {
-            List<TableEntry> tables = new ArrayList<>();
-            slice = TableSlice.END;
-            for (TableRecord record : published.tailMap(sliceTold, false).values()) {
-                if (tables.size() == SLICE_TABLES) {
-                    slice = tables.getLast().table().id();
-                    break;
+        private TableSlice nextSlice(PushDraft draft) {
+            TableId after = sliceTold.tables();
+            slice = Cursor.after(after);
+            for (Map.Entry<TableId, PublishedTable> table :
+                    published.tailMap(after, false).entrySet()) {
+                if (draft.isFull()) {
+                    return new TableSlice(after, slice.tables(), draft.tables());
                 }
-                tables.add(entry(record));
+                TableId id = table.getKey();
+                OptionalLong rest =
+                        draft.add(
+                                table.getValue(),
+                                id.equals(sliceTold.next()) ? sliceTold.change() : 0);
+                if (rest.isPresent()) {
+                    slice = new Cursor(slice.tables(), id, rest.getAsLong());
+                    return new TableSlice(after, slice.tables(), draft.tables());
+                }
+                slice = Cursor.after(id);
             }
-            return new TableSlice(sliceTold, slice, tables);
+            slice = Cursor.START;
+            return new TableSlice(after, TableSlice.END, draft.tables());
+        }
+
+        private void confirmed(TableId table, long upTo) {
+            unconfirmed.computeIfPresent(
+                    table,
+                    (_, known) -> known.upTo() == upTo ? null : new Changes(upTo, known.upTo()));
         }
 
         void taken(TablesTaken answer) {
@@ -302,8 +348,8 @@ final class MemDsFeed {
                 unconfirmed.clear();
                 return;
             }
-            told.forEach(unconfirmed::remove);
-            sliceTold = slice.equals(TableSlice.END) ? TableSlice.START : slice;
+            told.forEach(this::confirmed);
+            sliceTold = slice;
             if (unconfirmed.isEmpty() && answer.ready()) {
                 complete = answer.callId();
             } else {

@@ -118,7 +118,13 @@ final class Tenure {
                         partition,
                         agenda,
                         surroundings.founders());
-        Voice voice = new Voice(surroundings.self(), term, this::newCallId, surroundings.send());
+        Voice voice =
+                new Voice(
+                        surroundings.self(),
+                        term,
+                        this::newCallId,
+                        surroundings.send(),
+                        records::level);
         feed = new MemDsFeed(voice, agenda, surroundings.routes(), surroundings.founders());
         nodeFeed = new NodeListFeed(this, surroundings.founders());
         records.submit(new LoadTask(List.of()));

@@ -1,21 +1,27 @@
 package dev.stator.core.metadata;
 
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.MetadataMessage.AskUsage;
+import dev.stator.core.wire.MetadataMessage.CompareRoutes;
 import dev.stator.core.wire.MetadataMessage.ContentsCounted;
+import dev.stator.core.wire.MetadataMessage.FindGroup;
 import dev.stator.core.wire.MetadataMessage.FindPartition;
 import dev.stator.core.wire.MetadataMessage.FindTable;
+import dev.stator.core.wire.MetadataMessage.GroupFound;
 import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.ProgressTold;
 import dev.stator.core.wire.MetadataMessage.PushNodes;
+import dev.stator.core.wire.MetadataMessage.PushPieces;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.PushTables;
 import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
-import dev.stator.core.wire.MetadataMessage.TableEntry;
+import dev.stator.core.wire.MetadataMessage.RoutesCompared;
 import dev.stator.core.wire.MetadataMessage.TableFound;
+import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
@@ -23,6 +29,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -42,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  *       removed, and no list of removed tables has to be kept.
  *   <li>Every push carries all tables of one slice of the identifiers; what this node holds beyond
  *       them is dropped. Slice by slice that removes whatever went wrong.
+ *   <li>From feature level 6 on a push has the outlines of its tables, and some of their
+ *       partitions. Routers are then told outlines. Of a partition that is yet to come, the node
+ *       says that it is not ready.
  *   <li>It is ready once the slices of the present term have covered everything. Until then it says
  *       so, and its not knowing a table means nothing.
  *   <li>Nor does it mean anything where the node is cut off, or its auto-admin is. So what it knows
@@ -54,7 +64,8 @@ import org.jspecify.annotations.Nullable;
  *       like any push, by which auto-admin sees that the node is there.
  * </ul>
  *
- * Storage nodes tell it who leads the groups. Owned by one thread.
+ * Storage nodes tell it who leads the groups, and what it has missed of that it {@linkplain
+ * RouteRepair takes from other MemDS nodes}. Owned by one thread.
  */
 public final class MemDs {
     /** By the clock of the MemDS node. */
@@ -67,6 +78,7 @@ public final class MemDs {
     private final Consumer<Envelope> send;
     private final Runnable tablesChanged;
     private final RoutingTable tables = new RoutingTable();
+    private final RouteRepair repair;
 
     /** When the latest pushes of this term were answered, by their call identifiers. */
     private final NavigableMap<Long, Long> answeredAtNanos = new TreeMap<>();
@@ -81,6 +93,11 @@ public final class MemDs {
     private TableId coveredUpTo = TableSlice.START;
     private boolean ready;
 
+    /** Whether it was told pieces, so that feature level 6 is in force. */
+    private boolean hasPieces;
+
+    private long questions;
+
     /**
      * @param tablesChanged called when it has learnt of a change of any table, before it confirms
      *     that: routers that share the process then use nothing that they were told before
@@ -89,6 +106,19 @@ public final class MemDs {
         this.self = self;
         this.send = send;
         this.tablesChanged = tablesChanged;
+        this.repair = new RouteRepair(self, send, tables.partitions());
+    }
+
+    /** The cluster has these nodes from now on. */
+    public void become(List<ClusterNode> nodes) {
+        repair.become(nodes);
+    }
+
+    /** Time passed. To be called every second, or more often. */
+    public void tick(long nowNanos) {
+        if (ready && hasPieces) {
+            repair.tick(nowNanos);
+        }
     }
 
     /** Takes a message in, and answers it if it wants an answer. */
@@ -102,18 +132,31 @@ public final class MemDs {
 
     private void receive(Address from, MetadataMessage message, long nowNanos) {
         switch (message) {
-            case FindTable(long callId, String accountId, String name) -> {
-                Optional<TableDescriptor> table =
-                        tables.find(accountId, name).map(TableEntry::table);
-                answer(from, new TableFound(callId, table, isCurrent(nowNanos)));
-            }
-            case FindPartition(long callId, TableId table, var spot) ->
-                    answer(
+            case FindTable(long callId, String accountId, String name) ->
+                    tell(
                             from,
-                            new PartitionFound(
-                                    callId, tables.find(table, spot), isCurrent(nowNanos)));
-            case PushTables push -> take(from, push, nowNanos);
-            case PushRoutes(var routes) -> routes.forEach(tables::put);
+                            new TableFound(
+                                    callId, tables.find(accountId, name), isCurrent(nowNanos)));
+            case FindPartition(long callId, TableId table, var spot) -> {
+                Optional<PartitionRoute> route = find(table, spot);
+                boolean isYetToCome = route.isEmpty() && tables.has(table);
+                tell(from, new PartitionFound(callId, route, !isYetToCome && isCurrent(nowNanos)));
+            }
+            case FindGroup(long callId, TableId table, GroupId group) ->
+                    tell(from, new GroupFound(callId, tables.partitions().find(table, group)));
+            case PushTables push -> take(from, push, List.of(), nowNanos);
+            case PushPieces(PushTables outlines, List<TablePiece> pieces) -> {
+                hasPieces = true;
+                take(from, outlines, pieces, nowNanos);
+            }
+            case PushRoutes(var routes) ->
+                    routes.forEach(route -> tables.partitions().put(route, true));
+            case CompareRoutes question -> {
+                if (ready) { // Else nearly everything differs, and it has nothing to give.
+                    answer(from, repair.answer(question));
+                }
+            }
+            case RoutesCompared answer -> repair.answered(from, answer, nowNanos);
             case ReplicasHeld _,
                     ProgressTold _,
                     AskUsage _,
@@ -122,9 +165,20 @@ public final class MemDs {
                     ContentsCounted _,
                     TablesTaken _,
                     TableFound _,
+                    GroupFound _,
                     PartitionFound _ ->
                     throw new IllegalArgumentException("not for MemDS: " + message);
         }
+    }
+
+    private void tell(Address router, MetadataMessage found) {
+        questions++;
+        answer(router, found);
+    }
+
+    /** How many tables and partitions routers have asked for. */
+    public long questions() {
+        return questions;
     }
 
     private void answer(Address to, MetadataMessage message) {
@@ -136,7 +190,7 @@ public final class MemDs {
         return ready && currentAtNanos != null && nowNanos - currentAtNanos < DENIAL_NANOS;
     }
 
-    private void take(Address from, PushTables push, long nowNanos) {
+    private void take(Address from, PushTables push, List<TablePiece> pieces, long nowNanos) {
         Ballot sender = new Ballot(push.term(), from.node());
         boolean begins = sender.isAbove(leadership);
         if (!begins && (!sender.equals(leadership) || push.callId() < lastPush)) {
@@ -156,7 +210,7 @@ public final class MemDs {
         long changesBefore = tables.changes();
         push.removed().forEach(tables::remove);
         push.changed().forEach(tables::put);
-        take(push.slice());
+        take(push.slice(), pieces);
         if (tables.changes() != changesBefore) {
             tablesChanged.run();
         }
@@ -173,7 +227,7 @@ public final class MemDs {
         answeredAtNanos.put(lastPush, nowNanos);
     }
 
-    private void take(TableSlice slice) {
+    private void take(TableSlice slice, List<TablePiece> pieces) {
         if (slice.equals(TableSlice.NOTHING)) {
             tables.replace(ALL_GONE);
             coveredUpTo = TableSlice.START;
@@ -181,7 +235,11 @@ public final class MemDs {
             return;
         }
         tables.replace(slice);
-        if (slice.after().compareTo(coveredUpTo) <= 0 && slice.upTo().compareTo(coveredUpTo) > 0) {
+        pieces.forEach(tables::put);
+        boolean goesOn =
+                slice.after().compareTo(coveredUpTo) <= 0
+                        && slice.upTo().compareTo(coveredUpTo) > 0;
+        if (goesOn && hasAllPartitions(slice, pieces)) {
             coveredUpTo = slice.upTo();
         }
         if (coveredUpTo.equals(TableSlice.END)) {
@@ -189,18 +247,27 @@ public final class MemDs {
         }
     }
 
+    /** It may have been started anew between two pieces of a table. */
+    private boolean hasAllPartitions(TableSlice slice, List<TablePiece> pieces) {
+        return pieces.stream()
+                .filter(piece -> piece.table().compareTo(slice.after()) > 0)
+                .filter(piece -> piece.table().compareTo(slice.upTo()) <= 0)
+                .allMatch(tables::isComplete);
+    }
+
     /** Whether the present auto-admin has told it of everything. */
     public boolean isReady() {
         return ready;
     }
 
-    public Optional<TableEntry> find(String accountId, String tableName) {
-        return tables.find(accountId, tableName);
+    /** A table with the partitions that are known of it. */
+    public Optional<TableDescriptor> find(String accountId, String tableName) {
+        return tables.find(accountId, tableName).map(tables::withPartitions);
     }
 
     /** Where a key of a table is. */
     public Optional<PartitionRoute> find(TableId table, MetadataMessage.Spot spot) {
-        return tables.find(table, spot);
+        return tables.partitions().find(table, spot);
     }
 
     /** All tables that take requests. */

@@ -19,9 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class PerkleNode<V> {
     static final Bytes DIGEST_OF_NOTHING = Bytes.wrap(sha256().digest());
 
+    private static final byte[] NO_BYTES = {};
+
     private final byte[] label;
     private final @Nullable Entry<V> entry;
     private final List<PerkleNode<V>> children;
+
+    /** Of the children, side by side: a search among them then touches none of them. */
+    private final byte[] firstBytes;
 
     /** Computed when first asked for; whoever computes it finds the same. */
     private @Nullable Bytes digest;
@@ -30,6 +35,10 @@ final class PerkleNode<V> {
         this.label = label;
         this.entry = entry;
         this.children = children;
+        this.firstBytes = children.isEmpty() ? NO_BYTES : new byte[children.size()];
+        for (int i = 0; i < firstBytes.length; i++) {
+            firstBytes[i] = children.get(i).label[0];
+        }
     }
 
     /** A node for the part of the entry's key that begins at the given index. */
@@ -44,10 +53,10 @@ final class PerkleNode<V> {
     /** The index of the child that begins with the byte, or -1 minus where it would stand. */
     private int childIndex(byte first) {
         int low = 0;
-        int high = children.size() - 1;
+        int high = firstBytes.length - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int comparison = children.get(middle).compareFirstByte(first);
+            int comparison = Byte.compareUnsigned(firstBytes[middle], first);
             if (comparison == 0) {
                 return middle;
             }
@@ -83,6 +92,41 @@ final class PerkleNode<V> {
         return null;
     }
 
+    /**
+     * @param at where in a key the label of the node begins
+     */
+    record Reached<V>(PerkleNode<V> node, int at) {}
+
+    /** The highest node all of whose keys begin with the given bytes; null where no key does. */
+    @Nullable Reached<V> reach(byte[] prefix) {
+        PerkleNode<V> node = this;
+        int at = 0;
+        while (true) {
+            int common = node.common(prefix, at);
+            if (at + common == prefix.length) {
+                return new Reached<>(node, at);
+            }
+            int index = common < node.label.length ? -1 : node.childIndex(prefix[at + common]);
+            if (index < 0) {
+                return null;
+            }
+            at += common;
+            node = node.children.get(index);
+        }
+    }
+
+    /** Of a node that was reached by the prefix. */
+    PerkleTree.Fork<V> fork(Bytes prefix, int at) {
+        byte[] path = Arrays.copyOf(prefix.unsafeArray(), at + label.length + 1);
+        System.arraycopy(label, 0, path, at, label.length);
+        List<Bytes> prefixes = new ArrayList<>();
+        for (byte first : firstBytes) {
+            path[path.length - 1] = first;
+            prefixes.add(Bytes.copyOf(path));
+        }
+        return new PerkleTree.Fork<>(entry == null ? null : entry.value(), prefixes);
+    }
+
     Entry<V> first() {
         PerkleNode<V> node = this;
         while (true) {
@@ -104,32 +148,33 @@ final class PerkleNode<V> {
 
     /** The greatest entry below the key, or at it if that counts. */
     @Nullable Entry<V> below(byte[] key, boolean inclusive) {
-        PerkleNode<V> node = this;
-        Entry<V> best = null;
-        int at = 0;
-        while (true) {
-            int common = node.common(key, at);
-            at += common;
-            if (common < node.label.length) {
-                boolean nodeIsBelow =
-                        at < key.length && Byte.compareUnsigned(node.label[common], key[at]) < 0;
-                return nodeIsBelow ? node.last() : best;
-            }
-            if (at == key.length) {
-                return inclusive && node.entry != null ? node.entry : best;
-            }
-            int index = node.childIndex(key[at]);
-            int before = (index < 0 ? -1 - index : index) - 1;
-            if (before >= 0) {
-                best = node.children.get(before).last();
-            } else if (node.entry != null) {
-                best = node.entry;
-            }
-            if (index < 0) {
-                return best;
-            }
-            node = node.children.get(index);
+        int common = common(key, 0);
+        return below(key, common, common, inclusive);
+    }
+
+    /**
+     * @param common how much of the label is in the key
+     * @param at where that ends in the key
+     */
+    private @Nullable Entry<V> below(byte[] key, int common, int at, boolean inclusive) {
+        if (common < label.length) {
+            boolean isBelow = at < key.length && Byte.compareUnsigned(label[common], key[at]) < 0;
+            return isBelow ? last() : null;
         }
+        if (at == key.length) {
+            return inclusive ? entry : null;
+        }
+        int index = childIndex(key[at]);
+        if (index >= 0) {
+            PerkleNode<V> child = children.get(index);
+            int ofChild = child.common(key, at);
+            Entry<V> found = child.below(key, ofChild, at + ofChild, inclusive);
+            if (found != null) {
+                return found;
+            }
+        }
+        int before = (index < 0 ? -1 - index : index) - 1;
+        return before >= 0 ? children.get(before).last() : entry;
     }
 
     /** The least entry above the key, or at it if that counts. */

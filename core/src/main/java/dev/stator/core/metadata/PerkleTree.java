@@ -2,6 +2,7 @@ package dev.stator.core.metadata;
 
 import dev.stator.model.Bytes;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -126,6 +127,26 @@ public final class PerkleTree<V> {
     /** SHA-256 over the content of the tree: equal exactly where the trees hold the same. */
     public Bytes digest() {
         return root == null ? PerkleNode.DIGEST_OF_NOTHING : root.digest(content);
+    }
+
+    /** The same of the entries whose keys begin with the given bytes. */
+    public Bytes digest(Bytes prefix) {
+        PerkleNode.Reached<V> top = root == null ? null : root.reach(prefix.unsafeArray());
+        return top == null ? PerkleNode.DIGEST_OF_NOTHING : top.node().digest(content);
+    }
+
+    /**
+     * Where the keys with a common beginning part.
+     *
+     * @param value of the key that ends there, if one does
+     * @param prefixes of the others, in order: each is longer than the common beginning
+     */
+    public record Fork<V>(@Nullable V value, List<Bytes> prefixes) {}
+
+    /** Where the keys part that begin with the given bytes. */
+    public Fork<V> fork(Bytes prefix) {
+        PerkleNode.Reached<V> top = root == null ? null : root.reach(prefix.unsafeArray());
+        return top == null ? new Fork<>(null, List.of()) : top.node().fork(prefix, top.at());
     }
 
     /** Steps from entry to entry, each found anew from the key of the one before. */

@@ -2,43 +2,40 @@ package dev.stator.core.metadata;
 
 import dev.stator.core.metadata.PerkleTree.Entry;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
-import dev.stator.core.wire.MetadataMessage.PartitionRoute;
-import dev.stator.core.wire.MetadataMessage.Spot;
+import dev.stator.core.wire.MetadataMessage.OwnedPartition;
 import dev.stator.core.wire.MetadataMessage.TableEntry;
+import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
-import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
-import dev.stator.replication.Member;
-import dev.stator.replication.NodeId;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
- * Tables by name and by identifier, and their partitions by first key: what a MemDS node knows, in
- * three trees. A group is known as long as its table is.
+ * Tables by name and by identifier, and their partitions: what a MemDS node knows. A group is known
+ * as long as its table or index is.
  */
 final class RoutingTable {
+    /** As they were told, whole or as outlines, without routes. */
     private PerkleTree<TableEntry> byName = PerkleTree.empty(RoutingTable::content);
-    private PerkleTree<TableEntry> byId = PerkleTree.empty(RoutingTable::content);
-    private PerkleTree<PartitionRoute> partitions = PerkleTree.empty(RoutingTable::content);
 
-    /** Where in the tree of partitions a group stands. Never iterated. */
-    private final Map<GroupId, Bytes> partitionKeys = new HashMap<>();
+    private PerkleTree<TableEntry> byId = PerkleTree.empty(RoutingTable::content);
+    private final PartitionTree partitions = new PartitionTree();
+
+    /** The tables, and their global secondary indexes. Never iterated. */
+    private final Set<TableId> owners = new HashSet<>();
 
     private long changes;
 
-    /** How often a table came, went, or became another one. */
+    /** How often a table came, went, or became another one for routers. */
     long changes() {
         return changes;
     }
@@ -47,99 +44,99 @@ final class RoutingTable {
         return byId.size();
     }
 
+    PartitionTree partitions() {
+        return partitions;
+    }
+
+    /** Whether a table or a global secondary index has this identifier. */
+    boolean has(TableId owner) {
+        return owners.contains(owner);
+    }
+
+    /** With the partitions that are known. */
     List<TableDescriptor> all() {
         List<TableDescriptor> all = new ArrayList<>(size());
-        for (Entry<TableEntry> entry : byId.greaterThan(idKey(TableSlice.START))) {
-            all.add(entry.value().table());
+        for (Entry<TableEntry> entry : byId.all()) {
+            all.add(withPartitions(entry.value().table()));
         }
         return all;
     }
 
-    Optional<TableEntry> find(String accountId, String tableName) {
-        return Optional.ofNullable(byName.get(nameKey(accountId, tableName)));
+    TableDescriptor withPartitions(TableDescriptor table) {
+        return table.withPartitions(
+                owner -> partitions.all(owner).stream().map(KnownPartition::partition).toList());
     }
 
-    Optional<PartitionRoute> find(TableId table, Spot spot) {
-        Entry<PartitionRoute> found =
-                switch (spot) {
-                    case Spot.At(PlacementKey key) -> partitions.floor(partitionKey(table, key));
-                    case Spot.Below(Optional<PlacementKey> key) ->
-                            partitions.lower(
-                                    key.isPresent()
-                                            ? partitionKey(table, key.get())
-                                            : idKey(new TableId(table.value() + 1)));
-                };
-        if (found == null || !found.key().startsWith(idKey(table))) {
-            return Optional.empty();
-        }
-        return Optional.of(found.value());
+    /** As it was told. */
+    Optional<TableDescriptor> find(String accountId, String tableName) {
+        return Optional.ofNullable(byName.get(nameKey(accountId, tableName)))
+                .map(TableEntry::table);
     }
 
-    void put(TableEntry table) {
-        TableDescriptor descriptor = table.table();
-        Bytes idKey = idKey(descriptor.id());
-        TableEntry before = byId.get(idKey);
-        if (table.equals(before)) {
-            return; // Most are told again and again.
+    void put(TableEntry told) {
+        TableDescriptor table = told.table();
+        TableEntry entry = new TableEntry(table, told.version(), List.of());
+        TableEntry before = byId.get(idKey(table.id()));
+        boolean isNews = before == null || !before.table().equals(table);
+        if (isNews || !entry.equals(before)) { // Most are told again and again.
+            byId = byId.with(idKey(table.id()), entry);
+            byName = byName.with(nameKey(table), entry);
         }
-        if (before == null || !before.table().equals(descriptor)) {
+        if (isNews) {
             changes++;
-        }
-        byId = byId.with(idKey, table);
-        byName = byName.with(nameKey(descriptor), table);
-        if (before == null || !before.table().allPartitions().equals(descriptor.allPartitions())) {
-            putPartitions(descriptor, removePartitions(before));
-        }
-        table.routes().forEach(this::put);
-    }
-
-    private void putPartitions(TableDescriptor table, Map<GroupId, PartitionRoute> known) {
-        putPartitions(table.id(), table.partitions(), known);
-        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
-            putPartitions(index.placement().id(), index.placement().partitions(), known);
-        }
-    }
-
-    /**
-     * @param id of the table, or of an index, which is routed to in the same way
-     */
-    private void putPartitions(
-            TableId id, List<PartitionDescriptor> added, Map<GroupId, PartitionRoute> known) {
-        for (PartitionDescriptor partition : added) {
-            GroupId group = new GroupId(partition.groupId());
-            Bytes key = partitionKey(id, partition.range().from());
-            PartitionRoute route = known.get(group);
-            if (route == null || !route.range().equals(partition.range())) {
-                route = firstRoute(partition);
+            Map<TableId, List<PartitionDescriptor>> present = table.partitionsByOwner();
+            if (before != null) {
+                ownersOf(before).stream()
+                        .filter(id -> !present.containsKey(id))
+                        .forEach(this::drop);
             }
-            partitions = partitions.with(key, route);
-            partitionKeys.put(group, key);
+            present.forEach(this::put);
         }
+        told.routes().forEach(route -> partitions.put(route, isNews));
     }
 
-    private Map<GroupId, PartitionRoute> removePartitions(@Nullable TableEntry table) {
-        Map<GroupId, PartitionRoute> removed = new HashMap<>();
-        if (table != null) {
-            for (PartitionDescriptor partition : table.table().allPartitions()) {
-                GroupId group = new GroupId(partition.groupId());
-                Bytes key = partitionKeys.remove(group);
-                PartitionRoute route = key == null ? null : partitions.get(key);
-                if (key != null && route != null) {
-                    removed.put(group, route);
-                    partitions = partitions.without(key);
-                }
+    /** All partitions of an owner, or none where they come in pieces. */
+    private void put(TableId owner, List<PartitionDescriptor> all) {
+        owners.add(owner);
+        if (all.isEmpty()) {
+            return;
+        }
+        List<KnownPartition> known = partitions.all(owner);
+        partitions.remove(owner);
+        all.forEach(partition -> partitions.put(owner, partition));
+        for (KnownPartition partition : known) {
+            GroupRoute report = partition.report();
+            if (report != null) {
+                partitions.put(report, false);
             }
         }
-        return removed;
     }
 
-    private static PartitionRoute firstRoute(PartitionDescriptor partition) {
-        return new PartitionRoute(
-                new GroupId(partition.groupId()),
-                partition.range(),
-                Members.of(partition),
-                Optional.empty(),
-                0);
+    void put(TablePiece piece) {
+        Set<GroupId> changed = new HashSet<>();
+        for (OwnedPartition owned : piece.partitions()) {
+            if (has(owned.owner()) && partitions.put(owned.owner(), owned.partition())) {
+                changed.add(new GroupId(owned.partition().groupId()));
+            }
+        }
+        piece.routes().forEach(route -> partitions.put(route, changed.contains(route.group())));
+    }
+
+    /** Whether all partitions are known of the table that the piece is of. */
+    boolean isComplete(TablePiece piece) {
+        TableEntry table = byId.get(idKey(piece.table()));
+        return table != null
+                && ownersOf(table).stream().mapToLong(partitions::count).sum()
+                        == piece.partitionCount();
+    }
+
+    private static Set<TableId> ownersOf(TableEntry table) {
+        return table.table().partitionsByOwner().keySet();
+    }
+
+    private void drop(TableId owner) {
+        owners.remove(owner);
+        partitions.remove(owner);
     }
 
     void remove(TableId table) {
@@ -149,7 +146,7 @@ final class RoutingTable {
             return;
         }
         changes++;
-        removePartitions(entry);
+        ownersOf(entry).forEach(this::drop);
         byId = byId.without(idKey);
         Bytes nameKey = nameKey(entry.table());
         TableEntry named = byName.get(nameKey);
@@ -175,44 +172,16 @@ final class RoutingTable {
         slice.tables().forEach(this::put);
     }
 
-    /** Takes over what a leader says of its group, unless a later leader has spoken. */
-    void put(GroupRoute route) {
-        Bytes key = partitionKeys.get(route.group());
-        PartitionRoute known = key == null ? null : partitions.get(key);
-        if (key == null || known == null || route.ballotRound() < known.ballotRound()) {
-            return;
-        }
-        PartitionRoute reported =
-                new PartitionRoute(
-                        route.group(),
-                        known.range(),
-                        route.members(),
-                        Optional.of(route.leader()),
-                        route.ballotRound());
-        if (!reported.equals(known)) {
-            partitions = partitions.with(key, reported);
-        }
-    }
-
+    /** Equal at two MemDS nodes exactly where they know the same. */
     Bytes digest() {
         BinaryWriter writer = new BinaryWriter();
-        writer.writeRaw(byName.digest().unsafeArray());
-        writer.writeRaw(byId.digest().unsafeArray());
-        writer.writeRaw(partitions.digest().unsafeArray());
+        writer.writeBytes(byId.digest());
+        writer.writeBytes(partitions.digest(Bytes.EMPTY));
         return writer.toBytes();
     }
 
     private static Bytes idKey(TableId table) {
-        BinaryWriter writer = new BinaryWriter(Long.BYTES);
-        writer.writeFixed64(table.value());
-        return writer.toBytes();
-    }
-
-    private static Bytes partitionKey(TableId table, PlacementKey key) {
-        BinaryWriter writer = new BinaryWriter(Long.BYTES + key.bytes().size());
-        writer.writeFixed64(table.value());
-        writer.writeRaw(key.bytes().unsafeArray());
-        return writer.toBytes();
+        return PartitionTree.prefix(table);
     }
 
     private static Bytes nameKey(TableDescriptor table) {
@@ -231,33 +200,5 @@ final class RoutingTable {
         writer.writeFixed64(table.table().id().value());
         writer.writeFixed64(table.version());
         return writer.toBytes();
-    }
-
-    private static Bytes content(PartitionRoute route) {
-        BinaryWriter writer = new BinaryWriter();
-        writer.writeFixed64(route.group().value());
-        writer.writeFixed64(route.ballotRound());
-        writeRange(writer, route.range());
-        writer.writeBoolean(route.leader().isPresent());
-        route.leader().ifPresent(leader -> writeNode(writer, leader));
-        for (Member member : route.members()) {
-            writeNode(writer, member.node());
-            writer.writeBoolean(member.role() == Member.Role.STORAGE);
-        }
-        return writer.toBytes();
-    }
-
-    private static void writeRange(BinaryWriter writer, KeyRange range) {
-        PlacementKey to = range.to();
-        writer.writeBytes(range.from().bytes());
-        writer.writeBoolean(to != null);
-        if (to != null) {
-            writer.writeBytes(to.bytes());
-        }
-    }
-
-    private static void writeNode(BinaryWriter writer, NodeId node) {
-        writer.writeFixed64(node.high());
-        writer.writeFixed64(node.low());
     }
 }

@@ -4,12 +4,16 @@ import dev.stator.core.agenda.Agenda;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage;
+import dev.stator.core.wire.MetadataMessage.FindGroup;
 import dev.stator.core.wire.MetadataMessage.FindPartition;
 import dev.stator.core.wire.MetadataMessage.FindTable;
+import dev.stator.core.wire.MetadataMessage.GroupFound;
 import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.MetadataMessage.TableFound;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -33,7 +37,9 @@ import org.jspecify.annotations.Nullable;
  * alike: the answer is of a later time than either use.
  *
  * <p>The nearest MemDS node is asked, and others in turn where it does not answer, or does not know
- * because it was started lately or is cut off. Where none knows, what one was told last is used.
+ * because it was started lately or is cut off. The one that knew last is the second to be asked, so
+ * a use waits for one lost node at most, however many there are. Where none knows, what one was
+ * told last is used.
  */
 final class Directory {
     /** Tells a use what came of it, in the turn in which it is known, or in that of the use. */
@@ -56,6 +62,9 @@ final class Directory {
 
     private RouterPlace place;
     private List<NodeId> memDsNodes;
+
+    /** The MemDS node that gave the latest answer which it was sure of. */
+    private @Nullable NodeId knewLast;
 
     /** Whether a table was ever used that no MemDS node could vouch for. */
     private boolean hasDoubts;
@@ -158,6 +167,19 @@ final class Directory {
         }
     }
 
+    /** The group that holds a key, if that is cached. Asks nothing. */
+    Optional<GroupId> cachedGroup(TableId table, PlacementKey key) {
+        return Optional.ofNullable(partitions.find(table, new Spot.At(key)))
+                .map(PartitionRoute::group);
+    }
+
+    /** Of a table that was told as an outline. Never cached. */
+    void findGroup(TableId table, GroupId group, Found<PartitionDescriptor> then) {
+        GroupAsk ask = new GroupAsk(table, group);
+        ask.waiters.add(then);
+        ask.start();
+    }
+
     void noteLeader(GroupId group, NodeId leader) {
         partitions.noteLeader(group, leader);
     }
@@ -180,6 +202,7 @@ final class Directory {
     void receive(NodeId from, TableFound answer) {
         if (attempts.end(answer.callId()) instanceof TableAsk ask) {
             health.answered(from);
+            knewLast = answer.ready() ? from : knewLast;
             ask.answered(answer);
         }
     }
@@ -189,6 +212,14 @@ final class Directory {
         if (attempts.end(answer.callId()) instanceof PartitionAsk ask) {
             health.answered(from);
             ask.answered(answer);
+        }
+    }
+
+    /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
+    void receive(NodeId from, GroupFound answer) {
+        if (attempts.end(answer.callId()) instanceof GroupAsk ask) {
+            health.answered(from);
+            ask.found(answer.partition());
         }
     }
 
@@ -214,6 +245,9 @@ final class Directory {
         private int asked;
         private int firstAsked;
 
+        /** The node that was asked before its turn. */
+        private @Nullable NodeId preferred;
+
         abstract MetadataMessage question(long callId);
 
         void start() {
@@ -229,15 +263,34 @@ final class Directory {
         }
 
         void askNext() {
-            int count = memDsNodes.size();
-            if (asked >= count) {
+            NodeId node = nextNode();
+            if (node == null) {
                 giveUp();
                 return;
             }
-            NodeId node = memDsNodes.get((firstAsked + asked++) % count);
             askedAt = new Moment(agenda.nowNanos(), place.tableChanges().getAsLong());
             long callId = attempts.begin(node, this, askedAt.nanos);
             send.accept(new Envelope(place.address(), Address.memDs(node), question(callId)));
+        }
+
+        private @Nullable NodeId nextNode() {
+            int count = memDsNodes.size();
+            NodeId known = knewLast;
+            if (asked == 1
+                    && preferred == null
+                    && known != null
+                    && memDsNodes.contains(known)
+                    && !known.equals(memDsNodes.get(firstAsked % count))) {
+                preferred = known;
+                return known;
+            }
+            while (asked < count) {
+                NodeId node = memDsNodes.get((firstAsked + asked++) % count);
+                if (!node.equals(preferred)) {
+                    return node;
+                }
+            }
+            return null;
         }
 
         void giveUp() {
@@ -303,6 +356,21 @@ final class Directory {
             if (doubtful == null || doubtful.id().compareTo(table.id()) < 0) {
                 doubtful = table;
             }
+        }
+    }
+
+    private final class GroupAsk extends Ask<PartitionDescriptor> {
+        private final TableId table;
+        private final GroupId group;
+
+        GroupAsk(TableId table, GroupId group) {
+            this.table = table;
+            this.group = group;
+        }
+
+        @Override
+        MetadataMessage question(long callId) {
+            return new FindGroup(callId, table, group);
         }
     }
 

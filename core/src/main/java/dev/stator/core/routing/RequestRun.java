@@ -3,6 +3,8 @@ package dev.stator.core.routing;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.OperationContext.Outcome;
+import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.transactions.WriteOutcome;
@@ -21,6 +23,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -114,6 +117,21 @@ final class RequestRun implements OperationContext {
         if (ask(search, answer)) {
             search.start();
         }
+    }
+
+    @Override
+    public void findPartition(
+            TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then) {
+        Answer<Optional<PartitionDescriptor>> answer = new Answer<>(then);
+        GroupSearch search = new GroupSearch(answer);
+        if (ask(search, answer)) {
+            search.start(core.directory(), table, group);
+        }
+    }
+
+    @Override
+    public Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key) {
+        return core.directory().cachedGroup(table.id(), key);
     }
 
     @Override

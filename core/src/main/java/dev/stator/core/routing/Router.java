@@ -13,8 +13,10 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.core.wire.MetadataMessage.FindGroup;
 import dev.stator.core.wire.MetadataMessage.FindPartition;
 import dev.stator.core.wire.MetadataMessage.FindTable;
+import dev.stator.core.wire.MetadataMessage.GroupFound;
 import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.TableFound;
 import dev.stator.model.error.ApiError;
@@ -167,6 +169,7 @@ public final class Router {
                 }
             }
             case TableFound answer -> core.directory().receive(from, answer);
+            case GroupFound answer -> core.directory().receive(from, answer);
             case PartitionFound answer -> core.directory().receive(from, answer);
             case Message other -> throw new IllegalArgumentException("not for a router: " + other);
         }
@@ -180,6 +183,7 @@ public final class Router {
             case PartitionCall call -> core.lost(call.callId());
             case AdminCall call -> core.lost(call.callId());
             case FindTable ask -> core.lost(ask.callId());
+            case FindGroup ask -> core.lost(ask.callId());
             case FindPartition ask -> core.lost(ask.callId());
             case Message other -> throw new IllegalArgumentException("not of a router: " + other);
         }

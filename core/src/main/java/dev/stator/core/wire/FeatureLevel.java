@@ -22,6 +22,7 @@ import java.util.List;
  * 4   nodes that join and leave, log replicas, nodes with some roles only, shards that end while
  *     their stream goes on
  * 5   snapshots as files of the store, racks, placement by space and load
+ * 6   partitions as items of their own, tables told to MemDS in pieces
  * </pre>
  */
 public final class FeatureLevel {
@@ -39,8 +40,11 @@ public final class FeatureLevel {
 
     public static final int PLACEMENT = 5;
 
+    /** No item and no message to or from MemDS holds all partitions of a table. */
+    public static final int PARTITIONS_APART = 6;
+
     /** The highest level that this version knows. */
-    public static final int HIGHEST = SNAPSHOT_FILES;
+    public static final int HIGHEST = PARTITIONS_APART;
 
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(
@@ -73,6 +77,9 @@ public final class FeatureLevel {
                 case SnapshotMessage.SnapshotTaken _ -> FIRST;
             };
         }
+        if (isAboutPartitionsApart(message)) {
+            return PARTITIONS_APART;
+        }
         if (isAboutPlacement(message)) {
             return PLACEMENT;
         }
@@ -103,6 +110,14 @@ public final class FeatureLevel {
             return NODES_JOIN;
         }
         return isAboutMembers ? MEMBERS_CHANGE : isAboutStreams(message) ? STREAMS : FIRST;
+    }
+
+    private static boolean isAboutPartitionsApart(Message message) {
+        return message instanceof MetadataMessage.PushPieces
+                || message instanceof MetadataMessage.FindGroup
+                || message instanceof MetadataMessage.GroupFound
+                || message instanceof MetadataMessage.CompareRoutes
+                || message instanceof MetadataMessage.RoutesCompared;
     }
 
     private static boolean isAboutPlacement(Message message) {

@@ -47,11 +47,16 @@ public sealed interface Message
             case MetadataMessage.PushRoutes _ ->
                     role == Address.Role.MEMDS || role == Address.Role.ADMIN;
             case MetadataMessage.PushTables _,
+                    MetadataMessage.PushPieces _,
+                    MetadataMessage.CompareRoutes _,
+                    MetadataMessage.RoutesCompared _,
+                    MetadataMessage.FindGroup _,
                     MetadataMessage.FindTable _,
                     MetadataMessage.FindPartition _ ->
                     role == Address.Role.MEMDS;
             case MetadataMessage.TableFound _,
                     MetadataMessage.PartitionFound _,
+                    MetadataMessage.GroupFound _,
                     AdminMessage.AdminAnswer _ ->
                     role == Address.Role.ROUTER;
             case ReplicaHosted _,

@@ -1,18 +1,24 @@
 package dev.stator.core.wire;
 
+import dev.stator.core.wire.MetadataMessage.Branch;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.OwnedPartition;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.MetadataMessage.TableEntry;
+import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.table.MemberDescriptor;
+import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 
 /** What MemDS is told and asked. */
@@ -30,6 +36,11 @@ final class MetadataCodec {
     private static final int PROGRESS_TOLD = 11;
     private static final int ASK_USAGE = 12;
     private static final int USAGE_TOLD = 13;
+    private static final int PUSH_PIECES = 20;
+    private static final int FIND_GROUP = 21;
+    private static final int GROUP_FOUND = 22;
+    private static final int COMPARE_ROUTES = 23;
+    private static final int ROUTES_COMPARED = 24;
 
     private static final int SPOT_AT = 1;
     private static final int SPOT_BELOW = 2;
@@ -45,6 +56,15 @@ final class MetadataCodec {
 
     /** A table is far longer than this; it bounds allocation well enough. */
     private static final int TABLE_BYTES_MIN = 16;
+
+    /** Table, count, no partitions, no routes. */
+    private static final int PIECE_BYTES_MIN = 4;
+
+    /** Owner, identifier, all keys, group, no members. */
+    private static final int OWNED_BYTES_MIN = 6;
+
+    private static final EnumCode<MemberDescriptor.Role> MEMBER_ROLES =
+            EnumCode.of(List.of(MemberDescriptor.Role.STORAGE, MemberDescriptor.Role.LOG));
 
     private MetadataCodec() {}
 
@@ -62,7 +82,12 @@ final class MetadataCodec {
                 writer.writeByte(CONTENTS_COUNTED);
                 Fields.writeList(writer, groups, MetadataCodec::write);
             }
-            case MetadataMessage.PushTables push -> writePush(writer, push);
+            case MetadataMessage.PushTables push -> writePush(writer, PUSH_TABLES, push);
+            case MetadataMessage.PushPieces push -> writePieces(writer, push);
+            case MetadataMessage.FindGroup question -> writeFindGroup(writer, question);
+            case MetadataMessage.GroupFound answer -> writeGroupFound(writer, answer);
+            case MetadataMessage.CompareRoutes question -> writeCompare(writer, question);
+            case MetadataMessage.RoutesCompared answer -> writeCompared(writer, answer);
             case MetadataMessage.TablesTaken(long callId, long term, boolean ready) -> {
                 writer.writeByte(TABLES_TAKEN);
                 writer.writeVarint(callId);
@@ -113,8 +138,39 @@ final class MetadataCodec {
         }
     }
 
-    private static void writePush(BinaryWriter writer, MetadataMessage.PushTables push) {
-        writer.writeByte(PUSH_TABLES);
+    private static void writePieces(BinaryWriter writer, MetadataMessage.PushPieces push) {
+        writePush(writer, PUSH_PIECES, push.outlines());
+        Fields.writeList(writer, push.pieces(), MetadataCodec::write);
+    }
+
+    private static void writeFindGroup(BinaryWriter writer, MetadataMessage.FindGroup question) {
+        writer.writeByte(FIND_GROUP);
+        writer.writeVarint(question.callId());
+        write(writer, question.table());
+        Fields.writeGroup(writer, question.group());
+    }
+
+    private static void writeGroupFound(BinaryWriter writer, MetadataMessage.GroupFound answer) {
+        writer.writeByte(GROUP_FOUND);
+        writer.writeVarint(answer.callId());
+        Fields.writeOptional(writer, answer.partition(), MetadataCodec::write);
+    }
+
+    private static void writeCompare(BinaryWriter writer, MetadataMessage.CompareRoutes question) {
+        writer.writeByte(COMPARE_ROUTES);
+        writer.writeVarint(question.callId());
+        Fields.writeList(writer, question.branches(), MetadataCodec::write);
+    }
+
+    private static void writeCompared(BinaryWriter writer, MetadataMessage.RoutesCompared answer) {
+        writer.writeByte(ROUTES_COMPARED);
+        writer.writeVarint(answer.callId());
+        Fields.writeList(writer, answer.branches(), MetadataCodec::write);
+        Fields.writeList(writer, answer.routes(), MetadataCodec::write);
+    }
+
+    private static void writePush(BinaryWriter writer, int kind, MetadataMessage.PushTables push) {
+        writer.writeByte(kind);
         writer.writeVarint(push.callId());
         writer.writeVarint(push.term());
         writer.writeVarint(push.provenCallId());
@@ -126,23 +182,30 @@ final class MetadataCodec {
     static MetadataMessage read(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
-            case PUSH_ROUTES ->
-                    new MetadataMessage.PushRoutes(
-                            Fields.readList(reader, ROUTE_BYTES_MIN, MetadataCodec::readRoute));
+            case PUSH_ROUTES -> new MetadataMessage.PushRoutes(readRoutes(reader));
             case REPLICAS_HELD ->
                     new MetadataMessage.ReplicasHeld(Fields.readList(reader, 1, Fields::readGroup));
             case CONTENTS_COUNTED ->
                     new MetadataMessage.ContentsCounted(
                             Fields.readList(
                                     reader, CONTENTS_BYTES_MIN, MetadataCodec::readContents));
-            case PUSH_TABLES ->
-                    new MetadataMessage.PushTables(
+            case PUSH_TABLES -> readPush(reader);
+            case PUSH_PIECES ->
+                    new MetadataMessage.PushPieces(
+                            readPush(reader),
+                            Fields.readList(reader, PIECE_BYTES_MIN, MetadataCodec::readPiece));
+            case FIND_GROUP ->
+                    new MetadataMessage.FindGroup(
+                            reader.readVarint(), readTableId(reader), Fields.readGroup(reader));
+            case GROUP_FOUND ->
+                    new MetadataMessage.GroupFound(
                             reader.readVarint(),
-                            reader.readVarint(),
-                            reader.readVarint(),
-                            Fields.readList(reader, TABLE_BYTES_MIN, MetadataCodec::readEntry),
-                            Fields.readList(reader, 1, MetadataCodec::readTableId),
-                            readSlice(reader));
+                            Fields.readOptional(reader, MetadataCodec::readPartition));
+            case COMPARE_ROUTES ->
+                    new MetadataMessage.CompareRoutes(reader.readVarint(), readBranches(reader));
+            case ROUTES_COMPARED ->
+                    new MetadataMessage.RoutesCompared(
+                            reader.readVarint(), readBranches(reader), readRoutes(reader));
             case TABLES_TAKEN ->
                     new MetadataMessage.TablesTaken(
                             reader.readVarint(), reader.readVarint(), reader.readBoolean());
@@ -173,6 +236,82 @@ final class MetadataCodec {
                             reader.readBoolean());
             default -> throw Fields.unknown("kind of metadata message", kind);
         };
+    }
+
+    private static MetadataMessage.PushTables readPush(BinaryReader reader) {
+        return new MetadataMessage.PushTables(
+                reader.readVarint(),
+                reader.readVarint(),
+                reader.readVarint(),
+                Fields.readList(reader, TABLE_BYTES_MIN, MetadataCodec::readEntry),
+                Fields.readList(reader, 1, MetadataCodec::readTableId),
+                readSlice(reader));
+    }
+
+    private static void write(BinaryWriter writer, TablePiece piece) {
+        write(writer, piece.table());
+        writer.writeVarint(piece.partitionCount());
+        Fields.writeList(
+                writer,
+                piece.partitions(),
+                (out, owned) -> {
+                    write(out, owned.owner());
+                    write(out, owned.partition());
+                });
+        Fields.writeList(writer, piece.routes(), MetadataCodec::write);
+    }
+
+    private static TablePiece readPiece(BinaryReader reader) {
+        return new TablePiece(
+                readTableId(reader),
+                reader.readVarint(),
+                Fields.readList(
+                        reader,
+                        OWNED_BYTES_MIN,
+                        in -> new OwnedPartition(readTableId(in), readPartition(in))),
+                readRoutes(reader));
+    }
+
+    private static void write(BinaryWriter writer, PartitionDescriptor partition) {
+        writer.writeVarint(partition.partitionId());
+        Fields.writeRange(writer, partition.range());
+        writer.writeVarint(partition.groupId());
+        Fields.writeList(
+                writer,
+                partition.members(),
+                (out, member) -> {
+                    out.writeFixed64(member.nodeHigh());
+                    out.writeFixed64(member.nodeLow());
+                    MEMBER_ROLES.write(out, member.role());
+                });
+    }
+
+    private static PartitionDescriptor readPartition(BinaryReader reader) {
+        return new PartitionDescriptor(
+                reader.readVarint(),
+                Fields.readRange(reader),
+                reader.readVarint(),
+                Fields.readList(
+                        reader,
+                        Fields.MEMBER_BYTES,
+                        in ->
+                                new MemberDescriptor(
+                                        in.readFixed64(),
+                                        in.readFixed64(),
+                                        MEMBER_ROLES.read(in))));
+    }
+
+    private static void write(BinaryWriter writer, Branch branch) {
+        writer.writeBytes(branch.prefix());
+        writer.writeBytes(branch.digest());
+    }
+
+    private static List<Branch> readBranches(BinaryReader reader) {
+        return Fields.readList(reader, 2, in -> new Branch(in.readBytes(), in.readBytes()));
+    }
+
+    private static List<GroupRoute> readRoutes(BinaryReader reader) {
+        return Fields.readList(reader, ROUTE_BYTES_MIN, MetadataCodec::readRoute);
     }
 
     private static void write(BinaryWriter writer, GroupRoute route) {
@@ -234,10 +373,7 @@ final class MetadataCodec {
     }
 
     private static TableEntry readEntry(BinaryReader reader) {
-        return new TableEntry(
-                Fields.readTable(reader),
-                reader.readVarint(),
-                Fields.readList(reader, ROUTE_BYTES_MIN, MetadataCodec::readRoute));
+        return new TableEntry(Fields.readTable(reader), reader.readVarint(), readRoutes(reader));
     }
 
     private static void write(BinaryWriter writer, TableSlice slice) {

@@ -1,7 +1,9 @@
 package dev.stator.core.wire;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -91,7 +93,7 @@ public sealed interface MetadataMessage extends Message {
     /**
      * A table as MemDS holds it.
      *
-     * @param table takes requests, and has all its partitions
+     * @param table takes requests; with all its partitions, or in {@link PushPieces} its outline
      * @param version rises with every change of the table
      * @param routes what is known of its groups, where anything is
      */
@@ -151,6 +153,68 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
+     * A partition, and whose it is.
+     *
+     * @param owner a table, or a global secondary index
+     */
+    record OwnedPartition(TableId owner, PartitionDescriptor partition) {}
+
+    /**
+     * Some partitions of a table and its indexes. Each takes the place of the one with the same
+     * first key; none is ever removed but with its owner.
+     *
+     * @param partitionCount how many the table and its indexes have in all
+     * @param routes what is known of the groups of these, where anything is
+     */
+    record TablePiece(
+            TableId table,
+            long partitionCount,
+            List<OwnedPartition> partitions,
+            List<GroupRoute> routes) {
+        public TablePiece {
+            partitions = List.copyOf(partitions);
+            routes = List.copyOf(routes);
+        }
+    }
+
+    /**
+     * A push of bounded size, however many partitions the tables have.
+     *
+     * @param outlines the push, with tables that lack their partitions. Its slice may name one
+     *     table above its range, whose last piece is yet to come
+     * @param pieces of these tables
+     */
+    record PushPieces(PushTables outlines, List<TablePiece> pieces) implements MetadataMessage {
+        public PushPieces {
+            pieces = List.copyOf(pieces);
+        }
+    }
+
+    /** The partitions whose keys in the tree of a MemDS node begin alike, and their digest. */
+    record Branch(Bytes prefix, Bytes digest) {}
+
+    /** A MemDS node asks another one what it has in these branches, where that differs. */
+    record CompareRoutes(long callId, List<Branch> branches) implements MetadataMessage {
+        public CompareRoutes {
+            branches = List.copyOf(branches);
+        }
+    }
+
+    /**
+     * The answer to {@link CompareRoutes}.
+     *
+     * @param branches right below those that differ
+     * @param routes of the partitions at which those that differ begin
+     */
+    record RoutesCompared(long callId, List<Branch> branches, List<GroupRoute> routes)
+            implements MetadataMessage {
+        public RoutesCompared {
+            branches = List.copyOf(branches);
+            routes = List.copyOf(routes);
+        }
+    }
+
+    /**
      * The push was taken in.
      *
      * @param ready whether the sender has been told of everything in this term
@@ -175,6 +239,7 @@ public sealed interface MetadataMessage extends Message {
     /**
      * The answer to {@link FindTable}.
      *
+     * @param table as auto-admin told it: from feature level 6 on, its outline
      * @param ready whether this MemDS node knows of every table that is ACTIVE and of none that is
      *     no more; where not, another one may know better
      */
@@ -199,6 +264,13 @@ public sealed interface MetadataMessage extends Message {
      * @param ready as in {@link TableFound}
      */
     record PartitionFound(long callId, Optional<PartitionRoute> route, boolean ready)
+            implements MetadataMessage {}
+
+    /** A router that has the outline of a table asks for the partition that a group holds. */
+    record FindGroup(long callId, TableId table, GroupId group) implements MetadataMessage {}
+
+    /** The answer to {@link FindGroup}: the partition as the record of the table has it. */
+    record GroupFound(long callId, Optional<PartitionDescriptor> partition)
             implements MetadataMessage {}
 
     /**

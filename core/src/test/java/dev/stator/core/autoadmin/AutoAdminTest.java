@@ -19,7 +19,7 @@ import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message.DropReplica;
 import dev.stator.core.wire.Message.HostReplica;
-import dev.stator.core.wire.MetadataMessage.PushTables;
+import dev.stator.core.wire.MetadataMessage.PushPieces;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.KeyRange;
@@ -497,8 +497,8 @@ class AutoAdminTest {
         List<Integer> told =
                 world.transmitted.stream()
                         .map(Envelope::message)
-                        .filter(PushTables.class::isInstance)
-                        .map(push -> ((PushTables) push).slice().tables().size())
+                        .filter(PushPieces.class::isInstance)
+                        .map(push -> ((PushPieces) push).outlines().slice().tables().size())
                         .toList();
         assertThat(told).isNotEmpty().allMatch(tables -> tables == 3);
     }
@@ -518,7 +518,7 @@ class AutoAdminTest {
         world.transmitted.clear();
         world.run(millis);
         return world.transmitted.stream()
-                .filter(envelope -> envelope.message() instanceof PushTables)
+                .filter(envelope -> envelope.message() instanceof PushPieces)
                 .count();
     }
 

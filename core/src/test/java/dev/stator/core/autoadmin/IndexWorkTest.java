@@ -456,7 +456,7 @@ class IndexWorkTest {
 
     private List<TableSchema> knownSchemas() {
         return world.hosts.values().stream()
-                .map(host -> host.memDs.find(ACCOUNT, TABLE).orElseThrow().table().schema())
+                .map(host -> host.memDs.find(ACCOUNT, TABLE).orElseThrow().schema())
                 .toList();
     }
 
@@ -464,7 +464,7 @@ class IndexWorkTest {
     private boolean knows(IndexStatus status) {
         return world.hosts.values().stream()
                 .flatMap(host -> host.memDs.find(ACCOUNT, TABLE).stream())
-                .flatMap(entry -> entry.table().schema().globalIndexes().stream())
+                .flatMap(table -> table.schema().globalIndexes().stream())
                 .anyMatch(index -> index.name().equals(INDEX) && index.state().status() == status);
     }
 

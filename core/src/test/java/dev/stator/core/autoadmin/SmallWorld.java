@@ -678,7 +678,6 @@ final class SmallWorld {
             assertThat(host.memDs.tables()).hasSameSizeAs(store.tables());
             for (TableRecord record : store.tables()) {
                 assertThat(host.memDs.find(record.table().accountId(), record.table().name()))
-                        .map(entry -> entry.table())
                         .contains(record.table());
             }
             assertThat(host.memDs.digest()).isEqualTo(hosts.firstEntry().getValue().memDs.digest());

@@ -110,7 +110,7 @@ class MemDsTest {
     }
 
     private Optional<Long> tableIdOf(String name) {
-        return memDs.find(ACCOUNT, name).map(entry -> entry.table().id().value());
+        return memDs.find(ACCOUNT, name).map(table -> table.id().value());
     }
 
     private PartitionRoute routeAt(long table, PlacementKey key) {

@@ -4,6 +4,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.TableEntry;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexKeySchema;
 import dev.stator.model.table.IndexProjection;
 import dev.stator.model.table.KeyAttribute;
@@ -78,6 +79,33 @@ public final class SampleTables {
                 .withIdentity(new TableIdentity(ACCOUNT, name, new TableId(id), 1_000))
                 .withStatus(TableStatus.ACTIVE)
                 .withPartitions(partitions);
+    }
+
+    /** The table after one of its partitions has given the keys from one on to a new group. */
+    public static TableDescriptor split(
+            TableDescriptor table, int position, PlacementKey at, long group) {
+        List<PartitionDescriptor> partitions = new ArrayList<>(table.partitions());
+        PartitionDescriptor parent = partitions.get(position);
+        KeyRange left = new KeyRange(parent.range().from(), at);
+        KeyRange right = new KeyRange(at, parent.range().to());
+        partitions.set(
+                position,
+                new PartitionDescriptor(
+                        parent.partitionId(), left, parent.groupId(), parent.members()));
+        partitions.add(
+                position + 1, new PartitionDescriptor(group, right, group, parent.members()));
+        return table.withPartitions(partitions);
+    }
+
+    /** The table with one index, whose groups are numbered as those of a table are. */
+    public static TableDescriptor indexed(TableDescriptor table, long id, int partitionCount) {
+        SecondaryIndex.Global index =
+                wantedIndex("pk")
+                        .withPlacement(
+                                new SecondaryIndex.Placement(
+                                        new TableId(id),
+                                        active("-", id, partitionCount).partitions()));
+        return table.withSchema(table.schema().withGlobalIndexes(List.of(index)));
     }
 
     public static TableEntry entry(String name, long id, int partitionCount) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.OperationContext.Outcome;
+import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.operations.tables.TableChanges;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
@@ -28,6 +30,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableStatus;
+import dev.stator.replication.GroupId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -286,8 +290,30 @@ final class FakeCluster {
         public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
             questions.add(() -> {
                 Table table = tables.get(tableName);
-                then.accept(Optional.ofNullable(table).map(found -> found.descriptor));
+                then.accept(Optional.ofNullable(table).map(found -> found.descriptor.outline()));
             });
+        }
+
+        @Override
+        public void findPartition(
+                TableDescriptor table,
+                GroupId group,
+                Consumer<Optional<PartitionDescriptor>> then) {
+            Optional<PartitionDescriptor> found =
+                    partitionsOf(table).filter(each -> each.groupId() == group.value()).findFirst();
+            questions.add(() -> then.accept(found));
+        }
+
+        @Override
+        public Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key) {
+            return partitionsOf(table)
+                    .filter(each -> each.range().contains(key))
+                    .map(each -> new GroupId(each.groupId()))
+                    .findFirst();
+        }
+
+        private Stream<PartitionDescriptor> partitionsOf(TableDescriptor table) {
+            return table(table.name()).descriptor.partitions().stream();
         }
 
         @Override

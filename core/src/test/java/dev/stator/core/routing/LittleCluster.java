@@ -19,12 +19,16 @@ import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.OwnedPartition;
+import dev.stator.core.wire.MetadataMessage.PushPieces;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.PushTables;
 import dev.stator.core.wire.MetadataMessage.TableEntry;
+import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -130,22 +134,26 @@ final class LittleCluster {
     }
 
     LittleCluster(RouterLimits limits) {
-        this(limits, false);
+        this(limits, false, SampleTables.NODES);
     }
 
     static LittleCluster inOneProcess() {
-        return new LittleCluster(RouterLimits.DEFAULT, true);
+        return new LittleCluster(RouterLimits.DEFAULT, true, SampleTables.NODES);
     }
 
-    private LittleCluster(RouterLimits limits, boolean inOneProcess) {
-        for (ClusterNode node : SampleTables.NODES) {
+    static LittleCluster of(List<ClusterNode> nodes) {
+        return new LittleCluster(RouterLimits.DEFAULT, false, nodes);
+    }
+
+    private LittleCluster(RouterLimits limits, boolean inOneProcess, List<ClusterNode> nodes) {
+        for (ClusterNode node : nodes) {
             startMemDs(node.node());
         }
         router =
                 new Router(
                         new RouterPlace(
                                 new Address(SampleTables.NODE_A, Address.Role.ROUTER, 3),
-                                SampleTables.NODES,
+                                nodes,
                                 "local",
                                 inOneProcess,
                                 () -> tableChanges),
@@ -276,6 +284,28 @@ final class LittleCluster {
         long first = ++pushes;
         tell(node, new PushTables(first, 1, 0, List.of(), List.of(), all));
         tell(node, new PushTables(++pushes, 1, first, List.of(), List.of(), all));
+    }
+
+    /** Tells all MemDS nodes of their only table as from feature level 6 on. */
+    void inPieces(TableDescriptor table) {
+        TableEntry outline = new TableEntry(table.outline(), 1, List.of());
+        TableSlice all = new TableSlice(TableSlice.START, TableSlice.END, List.of(outline));
+        List<OwnedPartition> owned =
+                table.partitions().stream()
+                        .map(each -> new OwnedPartition(table.id(), each))
+                        .toList();
+        List<TablePiece> piece =
+                List.of(new TablePiece(table.id(), owned.size(), owned, List.of()));
+        for (NodeId node : memDs.keySet()) {
+            long first = ++pushes;
+            tell(
+                    node,
+                    new PushPieces(new PushTables(first, 1, 0, List.of(), List.of(), all), piece));
+            tell(
+                    node,
+                    new PushPieces(
+                            new PushTables(++pushes, 1, first, List.of(), List.of(), all), piece));
+        }
     }
 
     void routes(GroupRoute... routes) {

@@ -184,7 +184,7 @@ class RouterTest {
         Client old = cluster.start(calling(WRITE));
         cluster.advance(2_000);
         assertDone(old);
-        assertThat(cluster.asks() - 4).as("table: A, B, C; partition: C").isEqualTo(4);
+        assertThat(cluster.asks() - 4).as("table: A, C; partition: B, C").isEqualTo(4);
     }
 
     private List<TableDescriptor> found() {

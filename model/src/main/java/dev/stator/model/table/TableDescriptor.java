@@ -1,15 +1,17 @@
 package dev.stator.model.table;
 
-import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Function;
 
 /**
  * All that the cluster knows of a table, but for what its partitions count: what DescribeTable
- * answers and what requests are routed by. Kept as an item of the system group.
+ * answers and what requests are routed by. Kept in the system group.
  *
  * @param partitions in the order of their ranges, which cover all keys without gap or overlap;
- *     empty until the table has them
+ *     empty until the table has them, and in its {@link #outline}
  */
 public record TableDescriptor(
         TableIdentity identity,
@@ -37,19 +39,34 @@ public record TableDescriptor(
         return schema.key();
     }
 
-    /** The partition that holds a key; the table must have partitions. */
-    public PartitionDescriptor partitionOf(PlacementKey key) {
-        int first = 0;
-        int last = partitions.size() - 1;
-        while (first < last) {
-            int middle = (first + last + 1) >>> 1;
-            if (partitions.get(middle).range().from().compareTo(key) <= 0) {
-                first = middle;
-            } else {
-                last = middle - 1;
-            }
+    /** The same without partitions, its own or those of its indexes: what a router needs. */
+    public TableDescriptor outline() {
+        return withPartitions(_ -> List.of());
+    }
+
+    /**
+     * The same with other partitions.
+     *
+     * @param of the table or the global secondary index with that identifier
+     */
+    public TableDescriptor withPartitions(Function<TableId, List<PartitionDescriptor>> of) {
+        List<SecondaryIndex.Global> indexes = new ArrayList<>();
+        for (SecondaryIndex.Global index : schema.globalIndexes()) {
+            TableId owner = index.placement().id();
+            indexes.add(index.withPlacement(new SecondaryIndex.Placement(owner, of.apply(owner))));
         }
-        return partitions.get(first);
+        return new TableDescriptor(
+                identity, status, schema.withGlobalIndexes(indexes), settings, of.apply(id()));
+    }
+
+    /** Its own partitions, then those of each global secondary index, by their owner. */
+    public SequencedMap<TableId, List<PartitionDescriptor>> partitionsByOwner() {
+        SequencedMap<TableId, List<PartitionDescriptor>> all = new LinkedHashMap<>();
+        all.put(id(), partitions);
+        for (SecondaryIndex.Global index : schema.globalIndexes()) {
+            all.putIfAbsent(index.placement().id(), index.placement().partitions());
+        }
+        return all;
     }
 
     /** Its own partitions, and those of its global secondary indexes. */

@@ -2,6 +2,7 @@ package dev.stator.server.node;
 
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.MetadataMessage.PushPieces;
 import dev.stator.core.wire.MetadataMessage.PushTables;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
@@ -54,7 +55,8 @@ public final class LocalTransport implements Transport {
         NodeRuntime node = nodes.get(envelope.to().node());
         if (node != null) {
             node.deliver(envelope);
-        } else if (envelope.message() instanceof PushTables) {
+        } else if (envelope.message() instanceof PushTables
+                || envelope.message() instanceof PushPieces) {
             NodeRuntime sender = nodes.get(envelope.from().node());
             if (sender != null) {
                 sender.stopped(envelope.to().node());

@@ -431,7 +431,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     /** The cluster has these nodes from now on; from any thread. */
     void know(NodeList nodes) {
         shards.forEach(shard -> shard.know(nodes.nodes()));
-        control.changes().know(nodes);
+        control.know(nodes);
     }
 
     /** Another node of this process, to which auto-admin speaks, does not run. */

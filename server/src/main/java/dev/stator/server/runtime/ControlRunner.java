@@ -40,6 +40,7 @@ public final class ControlRunner implements EventLoop.Owner {
         this.memDs =
                 new MemDs(
                         Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
+        memDs.become(plan.founders());
         this.admin =
                 new AutoAdmin(
                         Address.admin(plan.self()),
@@ -112,6 +113,12 @@ public final class ControlRunner implements EventLoop.Owner {
         return changes;
     }
 
+    /** The cluster has these nodes from now on. */
+    public void know(NodeList nodes) {
+        changes.know(nodes);
+        loop.execute(() -> memDs.become(nodes.nodes()));
+    }
+
     /** All tables that MemDS knows, told between other tasks. */
     public CompletableFuture<List<TableDescriptor>> tables() {
         CompletableFuture<List<TableDescriptor>> told = new CompletableFuture<>();
@@ -150,6 +157,7 @@ public final class ControlRunner implements EventLoop.Owner {
 
     @Override
     public void onTick(long nowNanos) {
+        memDs.tick(nowNanos);
         admin.tick(nowNanos, System.currentTimeMillis());
     }
 

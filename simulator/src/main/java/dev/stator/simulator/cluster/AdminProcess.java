@@ -78,6 +78,7 @@ final class AdminProcess {
                 process.node().clock().realNanos(TICK_NANOS),
                 () -> {
                     admin.tick(process.clockNanos(), process.node().wallClockMillis());
+                    process.memDs().tick(process.clockNanos());
                     start();
                 });
     }

@@ -108,6 +108,7 @@ final class NodeProcess {
     void know(NodeList nodes) {
         shards.forEach(shard -> shard.know(nodes.nodes()));
         router.know(nodes.nodes());
+        memDs.become(nodes.nodes());
     }
 
     void handOver() {
@@ -186,6 +187,7 @@ final class NodeProcess {
                     shard == shardOf(GroupId.SYSTEM) && node.beganSystemGroup());
             shard.know(node.known().nodes());
         }
+        memDs.become(node.known().nodes());
         admin.start();
         router.start();
     }

@@ -281,7 +281,8 @@ public final class SimulatedNetwork {
         boolean call =
                 message instanceof Message.PartitionCall
                         || message instanceof AdminMessage.AdminCall
-                        || message instanceof MetadataMessage.PushTables;
+                        || message instanceof MetadataMessage.PushTables
+                        || message instanceof MetadataMessage.PushPieces;
         return bug == PlantedBug.REPEAT_CALLS || !call;
     }
 

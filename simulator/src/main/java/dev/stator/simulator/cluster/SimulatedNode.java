@@ -11,7 +11,6 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.MetadataMessage.TableEntry;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.key.KeyRange;
@@ -227,8 +226,7 @@ public final class SimulatedNode {
 
     /** A table as this node's MemDS knows it. */
     Optional<TableDescriptor> findTable(String name) {
-        return memDs().flatMap(known -> known.find(RouterProcess.ACCOUNT, name))
-                .map(TableEntry::table);
+        return memDs().flatMap(known -> known.find(RouterProcess.ACCOUNT, name));
     }
 
     /** What its router has not ended; nothing where it is down. */

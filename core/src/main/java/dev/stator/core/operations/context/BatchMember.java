@@ -1,6 +1,8 @@
 package dev.stator.core.operations.context;
 
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.context.OperationContext.Outcome;
+import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.transactions.WriteOutcome;
@@ -15,6 +17,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -72,6 +75,17 @@ public final class BatchMember implements OperationContext {
     @Override
     public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
         batch.findTable(tableName, found -> step(() -> then.accept(found)));
+    }
+
+    @Override
+    public void findPartition(
+            TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then) {
+        batch.findPartition(table, group, found -> step(() -> then.accept(found)));
+    }
+
+    @Override
+    public Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key) {
+        return batch.knownGroup(table, key);
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -43,9 +44,19 @@ public interface OperationContext {
 
     /**
      * Looks the table up in the routing metadata; empty where the account has no such table that
-     * takes requests.
+     * takes requests. It may lack its partitions.
      */
     void findTable(String tableName, Consumer<Optional<TableDescriptor>> then);
+
+    /** Looks up the partition of a table that a group holds; empty where that is not known. */
+    void findPartition(
+            TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then);
+
+    /**
+     * The group that holds a key, as far as the router knows without asking: it does once a call
+     * with a key of that partition was served.
+     */
+    Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key);
 
     /** Sends a read or write of one item to the partition that holds the key. */
     <R extends PartitionResponse.Served> void call(

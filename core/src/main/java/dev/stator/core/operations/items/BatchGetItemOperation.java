@@ -73,7 +73,6 @@ public final class BatchGetItemOperation {
         final TableDescriptor table;
         final Item key;
         final PlacementKey placedAt;
-        final long partitionId;
         boolean processed;
         Optional<Item> item = Optional.empty();
 
@@ -82,7 +81,6 @@ public final class BatchGetItemOperation {
             this.table = table;
             this.key = key;
             placedAt = table.key().placementKey(key);
-            partitionId = table.partitionOf(placedAt).partitionId();
         }
     }
 
@@ -156,7 +154,7 @@ public final class BatchGetItemOperation {
 
     private void read(int index, Runnable whenDone) {
         Read read = reads.get(index);
-        if (room.isFull(read.partitionId)) {
+        if (room.isFull(context.knownGroup(read.table, read.placedAt))) {
             whenDone.run();
             return;
         }
@@ -185,7 +183,7 @@ public final class BatchGetItemOperation {
     }
 
     private void got(Read read, Optional<Item> item, int sizeBytes) {
-        if (!room.take(read.partitionId, sizeBytes)) {
+        if (!room.take(context.knownGroup(read.table, read.placedAt), sizeBytes)) {
             return;
         }
         read.processed = true;

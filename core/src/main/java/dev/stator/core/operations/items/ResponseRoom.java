@@ -1,8 +1,10 @@
 package dev.stator.core.operations.items;
 
 import dev.stator.model.ItemSize;
+import dev.stator.replication.GroupId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * How much more fits into the answer of one BatchGetItem: 16 MB in all, and 1 MB of each partition
@@ -20,26 +22,32 @@ final class ResponseRoom {
 
     private long takenBytes;
 
-    /** By the identifiers of their partitions. */
-    private final Map<Long, Long> takenOfPartitions = new HashMap<>();
+    /** By the groups of their partitions. */
+    private final Map<GroupId, Long> takenOfPartitions = new HashMap<>();
 
-    boolean isFull(long partitionId) {
-        return takenBytes >= RESPONSE_BYTES_MAX
-                || takenOfPartitions.getOrDefault(partitionId, 0L) >= PARTITION_BYTES_MAX;
+    /**
+     * @param partition empty where it is not known: then only the whole answer counts
+     */
+    boolean isFull(Optional<GroupId> partition) {
+        return takenBytes >= RESPONSE_BYTES_MAX || takenOf(partition) >= PARTITION_BYTES_MAX;
+    }
+
+    private long takenOf(Optional<GroupId> partition) {
+        return partition.map(takenOfPartitions::get).orElse(0L);
     }
 
     /** Returns false where an item does not fit. */
-    boolean take(long partitionId, int sizeBytes) {
-        long ofPartition = takenOfPartitions.getOrDefault(partitionId, 0L) + sizeBytes;
+    boolean take(Optional<GroupId> partition, int sizeBytes) {
+        long ofPartition = takenOf(partition) + sizeBytes;
         if (ofPartition > PARTITION_BYTES_MAX) {
-            takenOfPartitions.put(partitionId, PARTITION_BYTES_MAX);
+            partition.ifPresent(group -> takenOfPartitions.put(group, PARTITION_BYTES_MAX));
             return false;
         }
         if (takenBytes + sizeBytes > RESPONSE_BYTES_MAX) {
             takenBytes = RESPONSE_BYTES_MAX;
             return false;
         }
-        takenOfPartitions.put(partitionId, ofPartition);
+        partition.ifPresent(group -> takenOfPartitions.put(group, ofPartition));
         takenBytes += sizeBytes;
         return true;
     }

@@ -20,6 +20,7 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
+import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,36 +65,33 @@ public final class GetRecordsOperation {
     }
 
     private void found(Optional<TableDescriptor> table) {
-        Optional<Source> present = table.flatMap(this::present);
-        if (present.isPresent()) {
-            read(present.get());
-        } else {
+        TableSettings.Stream stream = table.map(found -> found.settings().stream()).orElse(null);
+        if (stream == null
+                || !stream.enabled()
+                || !stream.label().equals(iterator.stream().label())) {
             askControlPlane();
+            return;
         }
+        KeySchema key = table.orElseThrow().key();
+        long untilLsn = iterator.place().untilLsn();
+        context.findPartition(
+                table.orElseThrow(),
+                new GroupId(iterator.place().groupId()),
+                found ->
+                        found.ifPresentOrElse(
+                                partition ->
+                                        read(
+                                                new Source(
+                                                        partition,
+                                                        key,
+                                                        stream.viewType(),
+                                                        untilLsn)),
+                                this::askControlPlane));
     }
 
     private void askControlPlane() {
         StreamLookup.find(
                 context, iterator.stream(), StreamLookup.NO_SUCH_STREAM, this::readStream);
-    }
-
-    /** The shard, where it is one of the stream that the table has now. */
-    private Optional<Source> present(TableDescriptor table) {
-        TableSettings.Stream stream = table.settings().stream();
-        if (stream == null
-                || !stream.enabled()
-                || !stream.label().equals(iterator.stream().label())) {
-            return Optional.empty();
-        }
-        return table.partitions().stream()
-                .filter(partition -> partition.groupId() == iterator.place().groupId())
-                .map(partition ->
-                        new Source(
-                                partition,
-                                table.key(),
-                                stream.viewType(),
-                                iterator.place().untilLsn()))
-                .findFirst();
     }
 
     private void readStream(StreamDescriptor stream) {

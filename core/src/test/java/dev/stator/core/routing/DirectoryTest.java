@@ -1,0 +1,118 @@
+package dev.stator.core.routing;
+
+import static dev.stator.core.metadata.SampleTables.active;
+import static dev.stator.core.metadata.SampleTables.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.routing.LittleCluster.Client;
+import dev.stator.core.routing.LittleCluster.End;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DirectoryTest {
+    private static final TableDescriptor TABLE = active("orders", 7, 40);
+    private static final End DONE = new End.Answered(LittleCluster.DONE);
+
+    private LittleCluster cluster = new LittleCluster();
+
+    private Client get(int key) {
+        PlacementKey placed = PlacementKey.of(new AttributeValue.S("key-" + key));
+        PartitionRequest.Get get = new PartitionRequest.Get(placed, false, Optional.empty());
+        return cluster.start(context ->
+                context.findTable(
+                        "orders",
+                        table ->
+                                context.call(
+                                        table.orElseThrow(),
+                                        placed,
+                                        get,
+                                        outcome -> {
+                                            assertThat(outcome)
+                                                    .isInstanceOf(
+                                                            OperationContext.Outcome.Served.class);
+                                            assertThat(
+                                                            context.knownGroup(
+                                                                    table.orElseThrow(), placed))
+                                                    .isPresent();
+                                            context.answer(LittleCluster.DONE);
+                                        })));
+    }
+
+    @ParameterizedTest(name = "node {0} is left")
+    @ValueSource(ints = {0, 1, 2, 17, 38, 39})
+    void allMemDsNodesButOneMayBeLost(int survivor) {
+        List<ClusterNode> nodes = new ArrayList<>(SampleTables.NODES);
+        while (nodes.size() < 40) {
+            nodes.add(new ClusterNode(new NodeId(0xD, nodes.size()), "d"));
+        }
+        cluster = LittleCluster.of(nodes);
+        cluster.inPieces(TABLE);
+        cluster.replica = (_, _) -> new PartitionResponse.Got(Optional.empty(), 0);
+        nodes.forEach(node -> cluster.silentMemDs.add(node.node()));
+        cluster.silentMemDs.remove(nodes.get(survivor).node());
+        int askMillis = RouterLimits.DEFAULT.askMillis();
+
+        get(0);
+        for (int i = 0; i < nodes.size(); i++) { // The first question finds the one that is left.
+            cluster.advance(askMillis);
+            cluster.inPieces(TABLE);
+        }
+        for (int key = 1; key < 50; key++) {
+            Client client = get(key);
+            cluster.advance(2 * askMillis);
+            cluster.inPieces(TABLE);
+            assertThat(client.end()).as("request %d", key).isEqualTo(DONE);
+        }
+    }
+
+    private List<Optional<PartitionDescriptor>> partitionOf(long group) {
+        List<Optional<PartitionDescriptor>> found = new ArrayList<>();
+        cluster.start(context ->
+                context.findTable(
+                        "orders",
+                        table ->
+                                context.findPartition(
+                                        table.orElseThrow(),
+                                        new GroupId(group),
+                                        partition -> {
+                                            found.add(partition);
+                                            context.answer(LittleCluster.DONE);
+                                        })));
+        return found;
+    }
+
+    @Test
+    void thePartitionOfAGroupIsFoundWithoutTheOthers() {
+        cluster.inPieces(TABLE);
+
+        assertThat(partitionOf(705)).containsExactly(Optional.of(TABLE.partitions().get(5)));
+        assertThat(partitionOf(5)).containsExactly(Optional.empty());
+        cluster.refusing.addAll(cluster.memDs.keySet());
+        assertThat(partitionOf(705)).containsExactly(Optional.empty());
+    }
+
+    @Test
+    void aMemDsNodeThatTellsWholeTablesIsAskedForNoGroup() {
+        cluster.tables(entry("orders", 7, 40));
+
+        assertThat(partitionOf(705)).containsExactly(Optional.of(TABLE.partitions().get(5)));
+        assertThat(cluster.sent)
+                .allMatch(envelope -> FeatureLevel.of(envelope.message()) == FeatureLevel.FIRST);
+    }
+}
