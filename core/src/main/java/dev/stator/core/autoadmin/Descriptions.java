@@ -23,7 +23,7 @@ final class Descriptions {
     }
 
     AdminResponse of(TableDescriptor table) {
-        return new AdminResponse.Table(table, contents(table));
+        return new AdminResponse.Table(table.outline(), contents(table));
     }
 
     private TableContents contents(TableDescriptor table) {

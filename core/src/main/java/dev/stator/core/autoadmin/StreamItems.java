@@ -27,6 +27,8 @@ import java.util.Optional;
  *                     ParentGroup, ParentOpenedAtMillis   of the shard before that one
  *                     Later                               SinceLsn and OpenedAtMillis of each other
  * </pre>
+ *
+ * Where partitions are items of their own, Bounds is empty, and each of them has its entry.
  */
 final class StreamItems {
     private static final String LABEL = "Label";
@@ -56,22 +58,22 @@ final class StreamItems {
             if (endedAtMillis != null) {
                 entry.put(ENDED_AT, number(endedAtMillis));
             }
-            entry.put(BOUNDS, encodeBounds(stream));
+            entry.put(BOUNDS, encodeBounds(stream.createdAtMillis(), stream.bounds()));
             encoded.add(entry.toMap());
         }
         return new AttributeValue.L(encoded);
     }
 
-    private static AttributeValue encodeBounds(StreamRecord stream) {
+    static AttributeValue encodeBounds(long createdAtMillis, List<ShardLine> bounds) {
         List<AttributeValue> encoded = new ArrayList<>();
-        for (ShardLine line : stream.bounds()) {
+        for (ShardLine line : bounds) {
             ShardLine.Opening first = line.openings().getFirst();
             AttributesBuilder entry = new AttributesBuilder(2);
             entry.put(SINCE, number(first.sinceLsn()));
             if (!line.isOpen()) {
                 entry.put(UNTIL, number(line.untilLsn()));
             }
-            if (!line.isAsItBegan(stream.createdAtMillis())) {
+            if (!line.isAsItBegan(createdAtMillis)) {
                 entry.put(OPENED_AT, number(first.atMillis()));
                 line.origin()
                         .ifPresent(origin -> {
@@ -130,8 +132,7 @@ final class StreamItems {
         throw new MalformedEncodingException("not a view type: " + name);
     }
 
-    private static List<ShardLine> decodeBounds(
-            long createdAtMillis, List<AttributeValue> encoded) {
+    static List<ShardLine> decodeBounds(long createdAtMillis, List<AttributeValue> encoded) {
         List<ShardLine> bounds = new ArrayList<>();
         for (AttributeValue element : encoded) {
             Item entry = entry(element);

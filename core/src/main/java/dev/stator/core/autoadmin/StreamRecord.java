@@ -112,7 +112,7 @@ record StreamRecord(
         return Optional.of(with(lines));
     }
 
-    private StreamRecord with(List<ShardLine> lines) {
+    StreamRecord with(List<ShardLine> lines) {
         return new StreamRecord(settings, createdAtMillis, endedAtMillis, lines);
     }
 

@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  *                                      Policy (none once deleted), PolicyRevision;
  *                                      Streams (StreamItems) where it has any, and Undefined (true)
  *                                      while partitions may not know its present settings
+ *                                      Where it has Pages (PartItems), its partitions and their
+ *                                      shards are not in it: so from feature level 6 on, once it
+ *                                      has changed
+ * pk "part"                            a partition, or a page that names partitions: PartItems
  * pk "dropped"  sk account "/" name "/" table identifier
  *                                      a table that is no more, as it was, while its streams may
  *                                      be read; the same attributes
@@ -137,6 +141,24 @@ final class SystemItems {
         return all.intersect(tables.greaterThan(new AttributeValue.S(after)));
     }
 
+    /**
+     * @param parts the items that hold its partitions, where it does not hold them itself
+     */
+    static Item encode(TableRecord record, TableParts parts, String writeId) {
+        if (parts.pages().isEmpty()) {
+            return encode(record, writeId);
+        }
+        List<StreamRecord> streams =
+                record.streams().stream().map(stream -> stream.with(List.of())).toList();
+        AttributesBuilder item = new AttributesBuilder(32);
+        encode(record.withParts(record.table().outline(), streams), writeId)
+                .attributes()
+                .forEach(item::put);
+        item.put(PartItems.PAGES, PartItems.encode(parts.pages()));
+        return item.toItem();
+    }
+
+    /** With all its partitions. */
     static Item encode(TableRecord record, String writeId) {
         AttributesBuilder item = new AttributesBuilder(32);
         item.put(PARTITION_KEY, TABLES);
@@ -177,9 +199,9 @@ final class SystemItems {
     }
 
     /** A table that is no more. */
-    static Item encodeDropped(TableRecord record, String writeId) {
+    static Item encodeDropped(TableRecord record, TableParts parts, String writeId) {
         AttributesBuilder item = new AttributesBuilder(32);
-        encode(record, writeId).attributes().forEach(item::put);
+        encode(record, parts, writeId).attributes().forEach(item::put);
         item.put(PARTITION_KEY, DROPPED);
         item.put(SORT_KEY, new AttributeValue.S(droppedSortKey(record)));
         return item.toItem();
@@ -194,7 +216,7 @@ final class SystemItems {
     }
 
     /**
-     * Reads what {@link #encode} made.
+     * Reads what {@link #encode} made; without the partitions where these are items of their own.
      *
      * @throws MalformedEncodingException if it is not that
      */
@@ -229,7 +251,7 @@ final class SystemItems {
         AttributesBuilder unknown = new AttributesBuilder();
         item.attributes()
                 .forEach((name, value) -> {
-                    if (known.get(name) == null) {
+                    if (known.get(name) == null && !name.equals(PartItems.PAGES)) {
                         unknown.put(name, value);
                     }
                 });
@@ -326,6 +348,16 @@ final class SystemItems {
                         equal(RECORD_VERSION, record.version())));
     }
 
+    /** Holds where there is no item of the table, or one of an earlier version. */
+    static Condition before(TableRecord record) {
+        Condition earlier =
+                new Condition.Comparison(
+                        Comparator.LT,
+                        new Operand.Path(DocumentPath.of(RECORD_VERSION)),
+                        new Operand.Constant(number(record.version())));
+        return new Condition.Or(List.of(ABSENT, earlier));
+    }
+
     static Condition unchanged(Counters counters) {
         return counters.version() == 0 ? ABSENT : equal(RECORD_VERSION, counters.version());
     }
@@ -337,7 +369,7 @@ final class SystemItems {
                 new Operand.Constant(number(value)));
     }
 
-    private static AttributeValue.N number(long value) {
+    static AttributeValue.N number(long value) {
         return new AttributeValue.N(DecimalNumber.of(value));
     }
 

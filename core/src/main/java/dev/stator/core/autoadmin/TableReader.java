@@ -9,23 +9,30 @@ import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * Answers what only reads, from the system group and not from what auto-admin remembers: the group
- * reads under its lease, so the answer is never older than the question.
+ * reads under its lease, so the answer is never older than the question. Only what is counted in a
+ * table goes by the partitions that auto-admin remembers.
  */
 final class TableReader {
     private static final int PAGE_BYTES = 1 << 20;
 
     private final SystemPartition partition;
+    private final TableRecords records;
     private final Descriptions descriptions;
 
-    TableReader(SystemPartition partition, Descriptions descriptions) {
+    TableReader(SystemPartition partition, TableRecords records, Descriptions descriptions) {
+        this.records = records;
         this.partition = partition;
         this.descriptions = descriptions;
     }
@@ -34,8 +41,24 @@ final class TableReader {
         read(
                 request.accountId(),
                 request.tableName(),
-                item -> descriptions.of(SystemItems.decodeTable(item).table()),
+                item -> describe(SystemItems.decodeTable(item).table()),
                 reply);
+    }
+
+    private AdminResponse describe(TableDescriptor stored) {
+        if (!stored.partitions().isEmpty()) {
+            return descriptions.of(stored);
+        }
+        if (!records.isLoaded()) {
+            return NOTHING_DONE;
+        }
+        Map<TableId, List<PartitionDescriptor>> known =
+                records.find(stored.id())
+                        .map(TableRecord::table)
+                        .orElse(stored)
+                        .partitionsByOwner();
+        return descriptions.of(
+                stored.withPartitions(owner -> known.getOrDefault(owner, List.of())));
     }
 
     /** Tells the policy of a table, or that there is none. */

@@ -129,6 +129,11 @@ record TableRecord(
                 unknown);
     }
 
+    /** The same version, with its partitions and their shards taken out or put back. */
+    TableRecord withParts(TableDescriptor sameTable, List<StreamRecord> sameStreams) {
+        return changed(sameTable).with(version, sameStreams, isDefined);
+    }
+
     // ---- Streams
 
     /** The stream that the table has, or had last; null where there is none, or it is forgotten. */

@@ -16,7 +16,6 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
@@ -34,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Every write is conditional on what was read, so that another auto-admin's write is never
  * overwritten. A write whose outcome is not known is sent again, which does no harm since its
  * condition holds once at most; only one that creates is not, because its condition holds again
- * once the table was deleted.
+ * once the table was deleted. From feature level 6 on a record that has changed is {@linkplain
+ * TableParts many items}, and one write still decides.
  */
 final class TableRecords {
     /** Between attempts at what the system group did not do. */
@@ -53,6 +53,12 @@ final class TableRecords {
 
     private static final PartitionRequest.PageBounds PAGE =
             new PartitionRequest.PageBounds(100, 1 << 20);
+
+    private static final PartitionRequest.PageBounds PAGE_OF_PARTS =
+            new PartitionRequest.PageBounds(1_000, 1 << 20);
+
+    /** So many partitions take as long to read as one table. */
+    private static final int PARTS_PER_TABLE = 10;
 
     /** A change, or anything else that must not overlap with changes. Ends by finished(). */
     interface Task {
@@ -95,6 +101,7 @@ final class TableRecords {
     private final String writer;
     private final SystemPartition partition;
     private final Agenda agenda;
+    private final PartWriter partWriter;
     private final Deque<Task> waiting = new ArrayDeque<>();
     private @Nullable Task current;
     private long writes;
@@ -105,6 +112,10 @@ final class TableRecords {
     private TreeMap<TableId, TableRecord> byId = new TreeMap<>();
     private TreeMap<GroupId, TableId> groups = new TreeMap<>();
     private TreeMap<TableId, TableRecord> dropped = new TreeMap<>();
+
+    /** Of tables and dropped ones whose partitions are items of their own. */
+    private TreeMap<TableId, TableParts> parts = new TreeMap<>();
+
     private Counters counters = Counters.FIRST;
     private int level = FeatureLevel.FIRST;
 
@@ -126,6 +137,7 @@ final class TableRecords {
         this.writer = writer;
         this.partition = partition;
         this.agenda = agenda;
+        this.partWriter = new PartWriter(partition, agenda, () -> inDoubt);
         this.founders = new NodeList(0, founders);
         this.nodes = this.founders;
     }
@@ -158,9 +170,9 @@ final class TableRecords {
         return Collections.unmodifiableCollection(dropped.values());
     }
 
-    /** Tables that are read with every load. */
+    /** How much is read with every load, in tables. */
     int size() {
-        return byId.size() + dropped.size();
+        return byId.size() + dropped.size() + groups.size() / PARTS_PER_TABLE;
     }
 
     /** The feature level that is in force. */
@@ -264,22 +276,31 @@ final class TableRecords {
 
     /** Reads everything anew. Of the current task, or before the first one. */
     void load(Runnable then) {
-        loadFrom(
-                SystemItems.allTables(),
-                new ArrayList<>(),
-                live ->
-                        loadFrom(
-                                SystemItems.allDropped(),
-                                new ArrayList<>(),
-                                gone ->
-                                        loadCluster(stored -> {
-                                            loaded(live, gone, stored);
-                                            then.run();
-                                        })));
+        load(new StoredTables(), then);
+    }
+
+    private void load(StoredTables read, Runnable then) {
+        Runnable ended =
+                () -> {
+                    if (read.isTorn()) {
+                        load(read.again(), then);
+                    } else {
+                        loadCluster(stored -> {
+                            loaded(read, stored);
+                            then.run();
+                        });
+                    }
+                };
+        Runnable gone = () -> loadFrom(SystemItems.allDropped(), PAGE, read::addDropped, ended);
+        Runnable live = () -> loadFrom(SystemItems.allTables(), PAGE, read::addTable, gone);
+        loadFrom(PartItems.all(), PAGE_OF_PARTS, read::addPart, live);
     }
 
     private void loadFrom(
-            KeyRange range, List<TableRecord> read, Consumer<List<TableRecord>> then) {
+            KeyRange range,
+            PartitionRequest.PageBounds bounds,
+            Consumer<Item> read,
+            Runnable then) {
         PartitionRequest.Range page =
                 new PartitionRequest.Range(
                         range,
@@ -287,7 +308,7 @@ final class TableRecords {
                         true,
                         Optional.empty(),
                         Optional.empty(),
-                        PAGE,
+                        bounds,
                         false,
                         SystemItems.KEY_NAMES);
         read(
@@ -296,15 +317,13 @@ final class TableRecords {
                     if (!(response instanceof PartitionResponse.Page loaded)) {
                         throw new IllegalStateException("to a range read: " + response);
                     }
-                    for (Item item : loaded.items()) {
-                        read.add(SystemItems.decodeTable(item));
-                    }
+                    loaded.items().forEach(read);
                     Optional<Item> last = loaded.lastKey();
                     if (last.isPresent()) {
                         PlacementKey key = SystemItems.keyOf(last.get());
-                        loadFrom(new KeyRange(key.next(), range.to()), read, then);
+                        loadFrom(new KeyRange(key.next(), range.to()), bounds, read, then);
                     } else {
-                        then.accept(read);
+                        then.run();
                     }
                 });
     }
@@ -346,7 +365,7 @@ final class TableRecords {
                 });
     }
 
-    private void loaded(List<TableRecord> live, List<TableRecord> gone, Counters stored) {
+    private void loaded(StoredTables read, Counters stored) {
         if (!stored.equals(storedCounters)) { // Else the rest is still to be given.
             storedCounters = stored;
             counters = stored;
@@ -355,9 +374,32 @@ final class TableRecords {
         byId = new TreeMap<>();
         groups = new TreeMap<>();
         loaded = true;
-        live.forEach(this::remember);
         dropped = new TreeMap<>();
-        gone.forEach(record -> dropped.put(record.id(), record));
+        parts = new TreeMap<>();
+        for (StoredTables.Stored table : read.live()) {
+            remember(table.record());
+            parts.put(table.record().id(), table.parts());
+        }
+        for (StoredTables.Stored table : read.dropped()) {
+            dropped.put(table.record().id(), table.record());
+            parts.put(table.record().id(), table.parts());
+        }
+        read.hollow().forEach(record -> forgetDropped(record, () -> {}));
+        partWriter.delete(read.unused());
+    }
+
+    private TableParts partsOf(TableRecord record) {
+        return parts.getOrDefault(record.id(), TableParts.NONE);
+    }
+
+    /**
+     * Its item is gone: so are its parts, unless it has another one as a table or a dropped one.
+     */
+    private void release(TableRecord record) {
+        if (!byId.containsKey(record.id()) && !dropped.containsKey(record.id())) {
+            partWriter.delete(partsOf(record).names());
+            parts.remove(record.id());
+        }
     }
 
     private void get(PlacementKey key, Consumer<Optional<Item>> then) {
@@ -515,20 +557,32 @@ final class TableRecords {
     }
 
     void replace(TableRecord before, TableRecord after, Consumer<Commit> then) {
+        Invariants.check(
+                after.version() > before.version(),
+                "a change keeps the version",
+                before.version(),
+                after.version());
+        TableParts.Change change =
+                level >= FeatureLevel.PARTITIONS_APART
+                        ? partsOf(before).changeTo(after)
+                        : new TableParts.Change(TableParts.NONE, List.of(), List.of());
         String writeId = newWriteId();
-        new Write(
+        Write decision =
+                new Write(
                         keyOf(before),
-                        new Change.Put(SystemItems.encode(after, writeId)),
+                        new Change.Put(SystemItems.encode(after, change.after(), writeId)),
                         SystemItems.unchanged(before),
                         writeId,
                         commit -> {
                             if (commit == Commit.DONE) {
                                 forget(before);
                                 remember(after);
+                                parts.put(after.id(), change.after());
+                                partWriter.delete(change.replaced());
                             }
                             then.accept(commit);
-                        })
-                .send();
+                        });
+        partWriter.write(change.added(), decision::send, () -> then.accept(Commit.REFUSED));
     }
 
     void remove(TableRecord record, Consumer<Commit> then) {
@@ -540,6 +594,7 @@ final class TableRecords {
                         commit -> {
                             if (commit == Commit.DONE) {
                                 forget(record);
+                                release(record);
                             }
                             then.accept(commit);
                         })
@@ -548,14 +603,15 @@ final class TableRecords {
 
     /**
      * Keeps a table that is about to be removed as a dropped one. It may be one already: then
-     * another auto-admin got as far as this.
+     * another auto-admin got as far as this. What that one kept of an earlier version is replaced,
+     * since its parts may be gone.
      */
     void drop(TableRecord record, Consumer<Commit> then) {
         String writeId = newWriteId();
         new Write(
                         SystemItems.droppedKey(record),
-                        new Change.Put(SystemItems.encodeDropped(record, writeId)),
-                        SystemItems.ABSENT,
+                        new Change.Put(SystemItems.encodeDropped(record, partsOf(record), writeId)),
+                        SystemItems.before(record),
                         writeId,
                         commit -> {
                             if (commit != Commit.REFUSED) {
@@ -576,6 +632,9 @@ final class TableRecords {
                         commit -> {
                             if (commit != Commit.REFUSED) {
                                 dropped.remove(record.id());
+                            }
+                            if (commit == Commit.DONE) {
+                                release(record);
                             }
                             then.run();
                         })

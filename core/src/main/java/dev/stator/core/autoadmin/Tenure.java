@@ -499,7 +499,7 @@ final class Tenure {
     }
 
     private TableReader reader() {
-        return new TableReader(partition, descriptions());
+        return new TableReader(partition, records, descriptions());
     }
 
     private StreamReader streams() {

@@ -188,7 +188,8 @@ class AutoAdminTest {
 
     @Test
     void preferredLeadersAreSpreadOverTheZones() {
-        TableDescriptor created = table(new CreateTable(wanted("orders")));
+        create("orders");
+        TableDescriptor created = world.store.table(ACCOUNT, "orders").orElseThrow().table();
         TreeSet<Long> first = new TreeSet<>();
         created.partitions()
                 .forEach(partition -> {

@@ -61,6 +61,7 @@ class ControlPlaneChaosTest {
                 .singleElement()
                 .isInstanceOf(AdminResponse.Table.class);
         world.checkSettled();
+        assertThat(world.store.unused()).as("seed %s: parts of nothing", seed).isEmpty();
     }
 
     private static void act(SmallWorld world) {

@@ -63,7 +63,9 @@ class SystemItemsTest {
                         rolledOver.withStreams(List.of(later)))) {
             assertThat(SystemItems.decodeTable(SystemItems.encode(record, "1.1")))
                     .isEqualTo(record);
-            assertThat(SystemItems.decodeTable(SystemItems.encodeDropped(record, "1.1")))
+            assertThat(
+                            SystemItems.decodeTable(
+                                    SystemItems.encodeDropped(record, TableParts.NONE, "1.1")))
                     .isEqualTo(record);
         }
     }

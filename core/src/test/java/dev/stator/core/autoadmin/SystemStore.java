@@ -6,14 +6,17 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SystemStore {
     /** Items of a page, so that a few tables take several pages. */
-    private static final int PAGE_ITEMS = 3;
+    int pageItems = 3;
 
     private final TreeMap<PlacementKey, Item> items = new TreeMap<>();
     private final TreeSet<TableId> everCreated = new TreeSet<>();
@@ -39,30 +42,58 @@ final class SystemStore {
     /** Called when a table is made active. */
     Consumer<TableRecord> whenActivated = record -> {};
 
+    /** The tables and the dropped ones as the items are now; null once these have changed. */
+    private @Nullable StoredTables stored;
+
+    /** Every table has all its parts, at any moment. */
+    private StoredTables stored() {
+        if (stored == null) {
+            StoredTables read = new StoredTables();
+            in(PartItems.all()).forEach(read::addPart);
+            in(SystemItems.allTables()).forEach(read::addTable);
+            assertThat(read.isTorn()).as("a table lacks a part").isFalse();
+            in(SystemItems.allDropped()).forEach(read::addDropped);
+            stored = read;
+        }
+        return stored;
+    }
+
+    List<Item> in(KeyRange range) {
+        return items.entrySet().stream()
+                .filter(item -> range.contains(item.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** In the order of their names. */
     List<TableRecord> tables() {
-        List<TableRecord> records = new ArrayList<>();
-        items.forEach((key, item) -> {
-            if (isTable(key)) {
-                records.add(SystemItems.decodeTable(item));
-            }
-        });
-        return records;
+        return stored().live().stream()
+                .map(StoredTables.Stored::record)
+                .sorted(Comparator.comparing(record -> record.table().name()))
+                .toList();
     }
 
     /** Tables that are no more, whose streams are kept. */
     List<TableRecord> dropped() {
-        List<TableRecord> records = new ArrayList<>();
-        items.forEach((key, item) -> {
-            if (SystemItems.allDropped().contains(key)) {
-                records.add(SystemItems.decodeTable(item));
-            }
-        });
-        return records;
+        return stored().dropped().stream().map(StoredTables.Stored::record).toList();
+    }
+
+    /** Parts that nothing will ever name. */
+    List<PartName> unused() {
+        return stored().unused();
+    }
+
+    /** As if damage had taken the item. */
+    void lose(Item item) {
+        items.remove(SystemItems.keyOf(item));
     }
 
     /** As if an auto-admin had dropped the table before. */
     void drop(TableRecord record) {
-        items.put(SystemItems.droppedKey(record), SystemItems.encodeDropped(record, "earlier"));
+        items.put(
+                SystemItems.droppedKey(record),
+                SystemItems.encodeDropped(record, TableParts.NONE, "earlier"));
+        stored = null;
     }
 
     private static boolean isTable(PlacementKey key) {
@@ -70,8 +101,11 @@ final class SystemStore {
     }
 
     Optional<TableRecord> table(String account, String name) {
-        Item item = items.get(SystemItems.tableKey(SystemItems.sortKey(account, name)));
-        return Optional.ofNullable(item).map(SystemItems::decodeTable);
+        return tables().stream()
+                .filter(record ->
+                        record.table().accountId().equals(account)
+                                && record.table().name().equals(name))
+                .findFirst();
     }
 
     Optional<TableRecord> tableOf(GroupId group) {
@@ -122,7 +156,7 @@ final class SystemStore {
         assertThat(range.consistent()).isTrue();
         assertThat(range.forward()).isTrue();
         List<Item> read = new ArrayList<>();
-        int bound = Math.min(PAGE_ITEMS, range.bounds().maxItems());
+        int bound = Math.min(pageItems, range.bounds().maxItems());
         for (var entry : items.tailMap(range.range().from()).entrySet()) {
             if (!range.range().contains(entry.getKey())) {
                 break;
@@ -147,19 +181,29 @@ final class SystemStore {
         if (apply) {
             switch (write.change()) {
                 case Change.Put(Item item) -> put(write.key(), before, item);
-                case Change.Delete() -> items.remove(write.key());
+                case Change.Delete() -> {
+                    items.remove(write.key());
+                    stored = null;
+                }
                 case Change.Update _ -> throw new AssertionError("not expected: " + write);
             }
         }
         return new PartitionResponse.Written(Optional.empty(), Optional.empty(), 1, 1);
     }
 
+    private static TableRecord among(List<TableRecord> records, Item item) {
+        TableId id = SystemItems.decodeTable(item).id();
+        return records.stream().filter(record -> record.id().equals(id)).findFirst().orElseThrow();
+    }
+
     private void put(PlacementKey key, @Nullable Item before, Item item) {
+        List<TableRecord> earlier = isTable(key) ? tables() : List.of();
         items.put(key, item);
+        stored = null;
         if (!isTable(key)) {
             return;
         }
-        TableRecord record = SystemItems.decodeTable(item);
+        TableRecord record = among(tables(), item);
         if (before == null) {
             assertThat(everCreated.add(record.id())).as("created twice: %s", record).isTrue();
             for (PartitionDescriptor partition : record.table().allPartitions()) {
@@ -167,11 +211,12 @@ final class SystemStore {
                 assertThat(everGiven.add(group)).as("given twice: %s", group).isTrue();
             }
         } else {
-            TableRecord old = SystemItems.decodeTable(before);
+            TableRecord old = among(earlier, before);
+            Set<Long> known = new HashSet<>();
+            old.table().allPartitions().forEach(partition -> known.add(partition.groupId()));
             assertThat(record.id()).isEqualTo(old.id());
             for (PartitionDescriptor partition : record.table().allPartitions()) {
-                if (old.table().allPartitions().stream()
-                        .noneMatch(known -> known.groupId() == partition.groupId())) {
+                if (!known.contains(partition.groupId())) {
                     GroupId group = new GroupId(partition.groupId());
                     assertThat(everGiven.add(group)).as("given twice: %s", group).isTrue();
                 }

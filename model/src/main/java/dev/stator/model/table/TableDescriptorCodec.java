@@ -66,6 +66,26 @@ public final class TableDescriptorCodec {
         }
     }
 
+    /** One partition alone. */
+    public static Item toItem(PartitionDescriptor partition) {
+        FieldWriter writer = new FieldWriter();
+        writePartition(writer, partition);
+        return writer.toItem();
+    }
+
+    /**
+     * Reads what {@link #toItem(PartitionDescriptor)} made.
+     *
+     * @throws MalformedEncodingException if it is not that
+     */
+    public static PartitionDescriptor partitionFromItem(Item item) {
+        try {
+            return readPartition(new FieldReader(item.attributes()));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedEncodingException("a partition that cannot be", e);
+        }
+    }
+
     /** The keys and indexes of a table alone. */
     public static Item toItem(TableSchema schema) {
         return toItem(TableDefinition.of(schema));

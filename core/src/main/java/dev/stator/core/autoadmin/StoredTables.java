@@ -1,0 +1,165 @@
+package dev.stator.core.autoadmin;
+
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.TableId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The records of all tables, put together from the items of the system group.
+ *
+ * <p>Other auto-admins may write meanwhile, so the order counts: first the parts, then the tables,
+ * then the dropped ones. A part whose table is not found after it is then of a table that is no
+ * more. A table that names a part which was not found has changed in between.
+ */
+final class StoredTables {
+    /** A record, and the items that hold its partitions. */
+    record Stored(TableRecord record, TableParts parts) {}
+
+    /** One version of a record. */
+    record Version(TableId table, long version) {}
+
+    private final Map<PartName, PartitionPart> partitions = new LinkedHashMap<>();
+    private final Map<PartName, List<PartName>> pages = new LinkedHashMap<>();
+    private final NavigableMap<TableId, Stored> live = new TreeMap<>();
+    private final NavigableMap<TableId, Stored> dropped = new TreeMap<>();
+    private final Set<Version> incompleteBefore;
+
+    /** Never iterated. */
+    private final Set<Version> incomplete = new HashSet<>();
+
+    private final List<TableRecord> hollow = new ArrayList<>();
+    private boolean isTorn;
+
+    StoredTables() {
+        this(Set.of());
+    }
+
+    private StoredTables(Set<Version> incompleteBefore) {
+        this.incompleteBefore = incompleteBefore;
+    }
+
+    /** For the next attempt, where this one {@linkplain #isTorn is torn}. */
+    StoredTables again() {
+        return new StoredTables(incomplete);
+    }
+
+    /** Whether a table has changed while it was read, so that all must be read again. */
+    boolean isTorn() {
+        return isTorn;
+    }
+
+    void addPart(Item item) {
+        PartName name = PartItems.nameOf(item);
+        switch (name.kind()) {
+            case PARTITION -> partitions.put(name, PartItems.decodePartition(item));
+            case PAGE -> pages.put(name, PartItems.decodePage(name.table(), item));
+        }
+    }
+
+    /**
+     * After all parts.
+     *
+     * @throws MalformedEncodingException if a part of it is lost
+     */
+    void addTable(Item item) {
+        TableRecord record = SystemItems.decodeTable(item);
+        Optional<Stored> whole = joined(record, item);
+        if (whole.isPresent()) {
+            live.put(record.id(), whole.get());
+        } else if (isLacking(record)) {
+            throw new MalformedEncodingException(
+                    "the system group lacks a partition of table " + record.table().name());
+        }
+    }
+
+    /** After all tables. One that is still a table counts as that. */
+    void addDropped(Item item) {
+        TableRecord record = SystemItems.decodeTable(item);
+        if (live.containsKey(record.id())) {
+            return;
+        }
+        Optional<Stored> whole = joined(record, item);
+        if (whole.isPresent()) {
+            dropped.put(record.id(), whole.get());
+        } else if (isLacking(record)) {
+            hollow.add(record);
+        }
+    }
+
+    /**
+     * Whether the same version was incomplete before the parts were read, so no change explains it.
+     */
+    private boolean isLacking(TableRecord record) {
+        Version version = new Version(record.id(), record.version());
+        incomplete.add(version);
+        isTorn |= !incompleteBefore.contains(version);
+        return incompleteBefore.contains(version);
+    }
+
+    private Optional<Stored> joined(TableRecord record, Item item) {
+        List<PartName> pageNames = PartItems.pagesOf(record.id(), item);
+        if (pageNames.isEmpty()) {
+            return Optional.of(new Stored(record, TableParts.NONE));
+        }
+        List<TableParts.Named> named = new ArrayList<>();
+        for (PartName pageName : pageNames) {
+            List<PartName> page = pages.get(pageName);
+            if (page == null) {
+                return Optional.empty();
+            }
+            for (PartName name : page) {
+                PartitionPart part = partitions.get(name);
+                if (part == null) {
+                    return Optional.empty();
+                }
+                named.add(new TableParts.Named(name, part));
+            }
+        }
+        List<PartitionPart> all = named.stream().map(TableParts.Named::part).toList();
+        return Optional.of(
+                new Stored(PartitionPart.joined(record, all), new TableParts(pageNames, named)));
+    }
+
+    Collection<Stored> live() {
+        return live.values();
+    }
+
+    Collection<Stored> dropped() {
+        return dropped.values();
+    }
+
+    /**
+     * Dropped tables whose parts are gone: the write of a deposed auto-admin came after another one
+     * had forgotten them.
+     */
+    List<TableRecord> hollow() {
+        return hollow;
+    }
+
+    /** The parts that nothing will ever name again. */
+    List<PartName> unused() {
+        Set<PartName> named = new HashSet<>();
+        Stream.concat(live().stream(), dropped().stream())
+                .forEach(stored -> named.addAll(stored.parts().names()));
+        return Stream.concat(partitions.keySet().stream(), pages.keySet().stream())
+                .filter(name -> !named.contains(name) && !mayYetBeNamed(name))
+                .toList();
+    }
+
+    /** The write of the table's item that is to name it may be on its way. */
+    private boolean mayYetBeNamed(PartName name) {
+        Stored table = live.get(name.table());
+        return table != null && name.version() > table.record().version();
+    }
+}
