@@ -8,6 +8,19 @@ public record GroupId(long value) implements Comparable<GroupId> {
      */
     public static final GroupId SYSTEM = new GroupId(1);
 
+    /** The number of a node's shards divides this. */
+    private static final int SHARDS_MAX = 16;
+
+    /** Which of so many shards of a node has the group. */
+    public int shard(int shards) {
+        return (int) Long.remainderUnsigned(value, shards);
+    }
+
+    /** The first identity from a number on that is in this one's shard, as a child has to be. */
+    public GroupId inSameShardFrom(long least) {
+        return new GroupId(least + Math.floorMod(value - least, SHARDS_MAX));
+    }
+
     @Override
     public int compareTo(GroupId other) {
         return Long.compareUnsigned(value, other.value);

@@ -572,7 +572,7 @@ final class Leadership {
      * fares is a matter of the whole node, which resigns for all groups at once.
      */
     boolean stalled(long nowNanos) {
-        return acceptor.committedLsn() < acceptor.log().lastLsn()
+        return acceptor.committedLsn() < persistedToLsn // The time counts from the flush.
                 && nowNanos - progressAtNanos >= leases.timing().stallNanos();
     }
 

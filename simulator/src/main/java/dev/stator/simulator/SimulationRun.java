@@ -62,6 +62,11 @@ public final class SimulationRun {
 
     private static final long STEP_NANOS = SECOND / 10;
 
+    /** Of a table that is split; one with indexes begins with more. */
+    private static final int PARTITIONS_MAX = 10;
+
+    private static final int INDEXED_PARTITIONS_MAX = 20;
+
     /** Where shards of streams must end. */
     private static final long SHARD_MILLIS = 3_000;
 
@@ -102,8 +107,9 @@ public final class SimulationRun {
         this.moving = swarm.moving() || options.bug().needsMoves();
         boolean mustRoll = options.bug().needsRollOver();
         this.rolling = streamed && (swarm.rolling() || mustRoll);
-        UsualConditions usual =
-                options.bug().needsSnapshots() ? swarm.usual().withManySnapshots() : swarm.usual();
+        UsualConditions drawn =
+                options.bug().needsSplits() ? swarm.usual().withSplits(SECOND) : swarm.usual();
+        UsualConditions usual = options.bug().needsSnapshots() ? drawn.withManySnapshots() : drawn;
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(
                         moving ? FOUNDERS_WHERE_REPLICAS_MOVE : FOUNDERS,
@@ -124,6 +130,47 @@ public final class SimulationRun {
         simulation.note("start of " + cluster.nodes().size() + " nodes");
         cluster.nodes().forEach(SimulatedNode::start);
         simulation.runFor(START_NANOS);
+        addTables();
+        runUntil(workload::tablesReady, CREATION_NANOS_MAX);
+        if (!workload.tablesReady()) {
+            checkers.violations().add("progress", "the tables do not come into being");
+            return verdict();
+        }
+        cluster.splitUpTo(swarm.indexed() ? INDEXED_PARTITIONS_MAX : PARTITIONS_MAX);
+        workload.start(options.clients());
+        Optional<StreamReading> reader =
+                rolling ? Optional.of(workload.followStreams()) : Optional.empty();
+        nemesis.start(bulkGroups());
+        simulation.runFor(options.faultSeconds() * SECOND);
+
+        simulation.note("faults stop");
+        nemesis.stop();
+
+        checkers.progress().calm();
+        simulation.runFor(ProgressChecker.RECOVERY_NANOS);
+        checkers.guarantees().clocksRight();
+        simulation.runFor(SERVING_NANOS);
+        // A leader that is exchanged hands over.
+        runUntil(() -> ProgressChecker.unserved(cluster, groups()).isEmpty(), HAND_OVER_NANOS_MAX);
+        if (!simulation.stopped()) {
+            checkers.progress().checkServed(cluster, groups());
+        }
+        workload.stop();
+        cluster.splitUpTo(0); // Those that are under way go on.
+
+        runUntil(workload::isIdle, QUIET_NANOS_MAX);
+        if (cluster.setup().usual().areSplitsFrequent()) {
+            simulation.runFor(SERVING_NANOS);
+        }
+        settle(reader);
+        checkers.checkLinearizability();
+        if (swarm.transacted() && !simulation.stopped()) {
+            workload.checkTransactions();
+        }
+        return verdict();
+    }
+
+    private void addTables() {
         if (streamed) {
             workload.addStreams();
         }
@@ -145,43 +192,15 @@ public final class SimulationRun {
         if (moving) {
             workload.addOperator();
         }
-        runUntil(workload::tablesReady, CREATION_NANOS_MAX);
-        if (!workload.tablesReady()) {
-            checkers.violations().add("progress", "the tables do not come into being");
-            return verdict();
-        }
-        workload.start(options.clients());
-        Optional<StreamReading> reader =
-                rolling ? Optional.of(workload.followStreams()) : Optional.empty();
-        nemesis.start(bulkGroups());
-        simulation.runFor(options.faultSeconds() * SECOND);
-
-        simulation.note("faults stop");
-        nemesis.stop();
-        checkers.progress().calm();
-        simulation.runFor(ProgressChecker.RECOVERY_NANOS);
-        checkers.guarantees().clocksRight();
-        simulation.runFor(SERVING_NANOS);
-        // A leader that is exchanged hands over.
-        runUntil(() -> ProgressChecker.unserved(cluster, groups()).isEmpty(), HAND_OVER_NANOS_MAX);
-        if (!simulation.stopped()) {
-            checkers.progress().checkServed(cluster, groups());
-        }
-        workload.stop();
-        runUntil(workload::isIdle, QUIET_NANOS_MAX);
-        settle(reader);
-        checkers.checkLinearizability();
-        if (swarm.transacted() && !simulation.stopped()) {
-            workload.checkTransactions();
-        }
-        return verdict();
     }
 
     private List<ReplicaDescriptor> groups() {
         List<ReplicaDescriptor> groups = new ArrayList<>();
         groups.add(cluster.systemReplica());
         for (SimulatedTable table : workload.allTables()) {
-            groups.addAll(SimulatedCluster.groupsOf(table.descriptor()));
+            groups.addAll(
+                    SimulatedCluster.groupsOf(
+                            cluster.findTable(table.name()).orElse(table.descriptor())));
         }
         return groups.stream().map(cluster::present).toList();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.node.SplitLimits;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
@@ -64,7 +65,8 @@ abstract class CalmCluster {
                     false,
                     false,
                     AutoAdmin.StreamPeriods.DEFAULT.shardMillis(),
-                    FeatureLevel.HIGHEST);
+                    FeatureLevel.HIGHEST,
+                    SplitLimits.DEFAULT);
 
     final Simulation simulation;
     final SimulatedCluster cluster;

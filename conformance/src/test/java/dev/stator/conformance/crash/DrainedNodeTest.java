@@ -1,13 +1,9 @@
 package dev.stator.conformance.crash;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
-import dev.stator.tools.cli.ToolsCommand;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,18 +23,6 @@ class DrainedNodeTest {
 
     @TempDir private Path directory;
 
-    private static String admin(ThreeProcesses cluster, String... words) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        PrintStream printed = new PrintStream(out, true, UTF_8);
-        String[] command = new String[words.length + 3];
-        command[0] = "admin";
-        System.arraycopy(words, 0, command, 1, words.length);
-        command[words.length + 1] = "--endpoint";
-        command[words.length + 2] = cluster.endpoint("beta").toString();
-        new ToolsCommand(printed, printed).execute(command);
-        return out.toString(UTF_8);
-    }
-
     @Test
     void whatADrainedNodeHadIsOnAnotherOneAndNoWriteIsLost() throws Exception {
         ThreeProcesses cluster = new ThreeProcesses(directory);
@@ -51,32 +35,36 @@ class DrainedNodeTest {
             writers.awaitMore(WRITES, List.of("alpha", "beta"));
             cluster.join(SPARE, "alpha");
             await().atMost(PATIENCE)
-                    .until(() -> admin(cluster, "nodes").matches("(?s).*giga +g +active.*"));
-            assertThat(admin(cluster, "remove", "gamma")).contains("is not drained");
-            assertThat(admin(cluster, "drain", "nobody")).contains("no node 'nobody'");
-            assertThat(admin(cluster, "replace", "gamma")).contains("'gamma' is alive");
-            assertThat(admin(cluster, "nodes")).containsPattern("alpha .* GiB \\(\\d+%\\) +\\d+%");
+                    .until(() -> cluster.tool("admin", "nodes").matches("(?s).*giga +g +active.*"));
+            assertThat(cluster.tool("admin", "remove", "gamma")).contains("is not drained");
+            assertThat(cluster.tool("admin", "drain", "nobody")).contains("no node 'nobody'");
+            assertThat(cluster.tool("admin", "replace", "gamma")).contains("'gamma' is alive");
+            assertThat(cluster.tool("admin", "nodes"))
+                    .containsPattern("alpha .* GiB \\(\\d+%\\) +\\d+%");
             await().atMost(PATIENCE)
                     .until(() ->
-                            admin(cluster, "drain", "gamma").matches("(?s).*gamma +g +drain.*"));
-            await().atMost(PATIENCE)
-                    .until(() -> admin(cluster, "nodes").matches("(?s).*gamma +g +drained +0 .*"));
+                            cluster.tool("admin", "drain", "gamma")
+                                    .matches("(?s).*gamma +g +drain.*"));
             await().atMost(PATIENCE)
                     .until(() ->
-                            admin(cluster, "groups")
+                            cluster.tool("admin", "nodes")
+                                    .matches("(?s).*gamma +g +drained +0 .*"));
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            cluster.tool("admin", "groups")
                                     .matches(
                                             "(?s).*\\n\\d+ +"
                                                     + TABLE.name()
                                                     + " +\\w+ +[^\\n]*alpha.*"));
-            assertThat(admin(cluster, "drain", "alpha")).contains("nodes in 2 zones");
-            assertThat(admin(cluster, "remove", "gamma")).doesNotContain("gamma");
+            assertThat(cluster.tool("admin", "drain", "alpha")).contains("nodes in 2 zones");
+            assertThat(cluster.tool("admin", "remove", "gamma")).doesNotContain("gamma");
             assertThat(cluster.ends("gamma")).isTrue();
             writers.awaitMore(WRITES, List.of("alpha", "beta"));
             cluster.kill("alpha");
             assertThat(
                             await().atMost(PATIENCE)
                                     .until(
-                                            () -> admin(cluster, "replace", "alpha"),
+                                            () -> cluster.tool("admin", "replace", "alpha"),
                                             answer -> answer.contains("Validation")))
                     .contains("No node can take the replicas of node 'alpha'");
             writers.awaitMore(WRITES, List.of("beta"));

@@ -1,10 +1,14 @@
 package dev.stator.conformance.crash;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
+import dev.stator.tools.cli.ToolsCommand;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -49,7 +54,10 @@ final class ThreeProcesses {
     /** The nodes as files list them. */
     private final Map<String, String> entries = new LinkedHashMap<>();
 
-    ThreeProcesses(Path directory) throws IOException {
+    private final List<String> javaOptions;
+
+    ThreeProcesses(Path directory, String... javaOptions) throws IOException {
+        this.javaOptions = List.of(javaOptions);
         this.directory = directory;
         for (String name : NAMES) {
             add(name);
@@ -135,7 +143,7 @@ final class ThreeProcesses {
         }
     }
 
-    private static List<String> command(String classPath, String name) {
+    private List<String> command(String classPath, String name) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
@@ -145,6 +153,7 @@ final class ThreeProcesses {
                         "-XX:+UseSerialGC",
                         "--enable-native-access=ALL-UNNAMED",
                         "--sun-misc-unsafe-memory-access=allow"));
+        command.addAll(javaOptions);
         command.addAll(List.of("-cp", classPath, "dev.stator.server.cli.Main", name));
         return command;
     }
@@ -206,6 +215,19 @@ final class ThreeProcesses {
         } catch (IOException none) {
             return 0;
         }
+    }
+
+    /** What a tool prints that asks the node beta. */
+    String tool(String... words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrintStream printed = new PrintStream(out, true, UTF_8);
+        new ToolsCommand(printed, printed)
+                .execute(
+                        Stream.concat(
+                                        Stream.of(words),
+                                        Stream.of("--endpoint", endpoint("beta").toString()))
+                                .toArray(String[]::new));
+        return out.toString(UTF_8);
     }
 
     URI endpoint(String name) {

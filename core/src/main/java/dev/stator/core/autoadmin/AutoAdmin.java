@@ -26,6 +26,7 @@ import dev.stator.core.wire.MetadataMessage.TablesTaken;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -148,6 +149,11 @@ public final class AutoAdmin {
         /** A group that this node leads has a new leader, or new members. */
         default void groupChanged(GroupRoute before, GroupRoute after) {}
 
+        /** Of a table and its indexes together; with so many none is split. */
+        default int partitionsMax() {
+            return Splitting.PARTITIONS_MAX;
+        }
+
         /** How full and how busy this node is. */
         default NodeUsage usage() {
             return NodeUsage.NONE;
@@ -254,6 +260,11 @@ public final class AutoAdmin {
             case TableDefined answer -> {
                 if (present != null) {
                     present.defined(answer);
+                }
+            }
+            case SplitMessage told when told.isFor(Address.Role.ADMIN) -> {
+                if (present != null) {
+                    present.splitting().told(from, told);
                 }
             }
             case Message other ->

@@ -33,7 +33,7 @@ final class DeletionWork implements Work {
 
     private final Tenure tenure;
     private final TableId table;
-    private final ReplicaDropping dropping;
+    private ReplicaDropping dropping;
     private final Announcement announcement;
     private final TableDefining defining;
     private boolean committing;
@@ -88,6 +88,8 @@ final class DeletionWork implements Work {
         Optional<TableRecord> record = tenure.records().find(table);
         if (record.filter(TableRecord::isStreamSettled).isPresent()) {
             phase = Phase.DROPPING;
+            dropping =
+                    new ReplicaDropping(tenure, record.get().replicas()); // It may have been split.
             return;
         }
         defining.ask();

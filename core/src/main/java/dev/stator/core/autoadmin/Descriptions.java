@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.UnaryOperator;
 
 /** What auto-admin tells of tables: what is stored of them, and what was last counted in them. */
 final class Descriptions {
@@ -39,12 +40,30 @@ final class Descriptions {
         return new TableContents(sum(table.partitions()), indexes);
     }
 
+    /** Until both are counted, a partition and its child have half of what the parent had. */
+    void halve(GroupId parent, GroupId child, long nowNanos) {
+        reports.find(parent)
+                .filter(_ -> reports.find(child).isEmpty())
+                .ifPresent(whole -> {
+                    reports.put(half(whole, parent, whole.ballotRound(), 1), nowNanos);
+                    reports.put(half(whole, child, 0, 0), nowNanos);
+                });
+    }
+
+    private static GroupContents half(GroupContents whole, GroupId group, long round, int odd) {
+        UnaryOperator<Contents> half =
+                all -> new Contents((all.itemCount() + odd) / 2, (all.sizeBytes() + odd) / 2);
+        SequencedMap<String, Contents> indexes = new LinkedHashMap<>(whole.localIndexes());
+        indexes.replaceAll((_, all) -> half.apply(all));
+        return new GroupContents(group, round, half.apply(whole.items()), indexes);
+    }
+
     /** Of the items of a partition; zero until they are counted. */
     long sizeBytes(PartitionDescriptor partition) {
         return sum(List.of(partition)).sizeBytes();
     }
 
-    private Contents sum(List<PartitionDescriptor> partitions) {
+    Contents sum(List<PartitionDescriptor> partitions) {
         Contents sum = Contents.NONE;
         for (PartitionDescriptor partition : partitions) {
             sum = sum.plus(find(partition).map(GroupContents::items).orElse(Contents.NONE));

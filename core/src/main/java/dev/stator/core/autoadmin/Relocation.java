@@ -2,17 +2,20 @@ package dev.stator.core.autoadmin;
 
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MembershipMessage.ChangeMembers;
 import dev.stator.core.wire.MembershipMessage.TellRemoved;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeRole;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +28,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Gives groups other members: where the nodes of some are leaving or away ({@link Succession}), and
- * where these are fuller than others of their zone ({@link Balancing}). Leaders do the work, and
- * say with their routes who the members are; the records of the tables follow them.
+ * where these are fuller than others of their zone ({@link Balancing}) or hotter ({@link Cooling}).
+ * Leaders do the work, and say with their routes who the members are; the records of the tables
+ * follow them.
  */
 final class Relocation {
     /** Groups that get another member with items at a time. */
@@ -56,6 +60,7 @@ final class Relocation {
 
     private long lookAtNanos;
     private long askAtNanos;
+    private long coolAtNanos;
     private boolean noting;
 
     Relocation(Tenure tenure) {
@@ -63,6 +68,7 @@ final class Relocation {
         this.presence = new Presence(tenure);
         this.lookAtNanos = tenure.nowNanos();
         this.askAtNanos = tenure.nowNanos();
+        this.coolAtNanos = tenure.nowNanos() + Cooling.EVERY_NANOS;
     }
 
     /** To be called with every tick, once all tables are known. */
@@ -71,10 +77,7 @@ final class Relocation {
         boolean mayMove = // The last ones to move may have left no node to spare.
                 (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0)
                         && tenure.records().level() >= FeatureLevel.MEMBERS_CHANGE;
-        if (!mayMove) {
-            return;
-        }
-        if (presence.watch()) {
+        if (mayMove && presence.watch()) {
             lookAtNanos = tenure.nowNanos();
         }
         if (tenure.records().isInDoubt()) {
@@ -82,7 +85,17 @@ final class Relocation {
         }
         if (lookAtNanos - tenure.nowNanos() <= 0) {
             lookAtNanos = tenure.nowNanos() + LOOK_EVERY_NANOS;
-            look();
+            moves.entrySet()
+                    .removeIf(move ->
+                            isDone(move.getKey(), move.getValue())
+                                    || (!mayMove && lacksMember(move.getValue())));
+            if (mayMove) {
+                look();
+            }
+            if (moves.isEmpty() && coolAtNanos - tenure.nowNanos() <= 0) {
+                coolAtNanos = tenure.nowNanos() + Cooling.EVERY_NANOS;
+                cool();
+            }
         }
         if (askAtNanos - tenure.nowNanos() <= 0) {
             askAtNanos = tenure.nowNanos() + ASK_AGAIN_NANOS;
@@ -100,8 +113,45 @@ final class Relocation {
         return wanted != null && wanted.stream().noneMatch(member -> member.node().equals(node));
     }
 
+    private boolean lacksMember(List<Member> wanted) {
+        return wanted.stream().anyMatch(member -> tenure.feed().isAway(member.node()));
+    }
+
+    private void cool() {
+        Findings findings = tenure.splitting().findings();
+        if (findings.groups().isEmpty()) {
+            return;
+        }
+        List<ClusterNode> settled =
+                NodeList.with(NodeRole.STORAGE, presence.all()).stream()
+                        .filter(node -> !node.leaves() && !tenure.feed().isAway(node.node()))
+                        .toList();
+        List<Cooling.Group> groups =
+                reportedGroups().stream()
+                        .filter(group -> findings.groups().contains(group.id()))
+                        .map(group ->
+                                new Cooling.Group(
+                                        group.id(),
+                                        group.members(),
+                                        group.sizeBytes(),
+                                        findings.of(group.id())))
+                        .toList();
+        new Cooling(settled, tenure.headroom(), groups)
+                .plan()
+                .ifPresent(move -> {
+                    moves.put(move.group().id(), move.group().members());
+                    tenure.journal()
+                            .noteGroup(
+                                    move.group().id(),
+                                    "the %s on node '%s' moves to node '%s', which has fewer requests"
+                                            .formatted(
+                                                    move.copies() ? "replica" : "leadership",
+                                                    presence.name(move.from()),
+                                                    presence.name(move.to())));
+                });
+    }
+
     private void look() {
-        moves.entrySet().removeIf(move -> isDone(move.getKey(), move.getValue()));
         optional.keySet().retainAll(moves.keySet());
         unreplaced.removeIf(node -> !presence.isAbsent(node));
         copies = moves.keySet().stream().filter(this::isCopied).count();
@@ -117,7 +167,14 @@ final class Relocation {
             }
         }
         if (moves.isEmpty()) {
-            balance(new Balancing.View(presence, headroom, load, reportedGroups()));
+            // Numbers are evened out by the groups with the fewest requests: heat has moves of its
+            // own.
+            List<Balancing.Group> groups = reportedGroups();
+            Findings findings = tenure.splitting().findings();
+            Map<GroupId, Long> loads = new HashMap<>();
+            findings.groups().forEach(group -> loads.put(group, findings.of(group).load()));
+            groups.sort(Comparator.comparingLong(group -> loads.getOrDefault(group.id(), 0L)));
+            balance(new Balancing.View(presence, headroom, load, groups));
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.Optional;
  *                     OpenedAtMillis                      of the first shard that is left
  *                     ParentGroup, ParentOpenedAtMillis   of the shard before that one
  *                     Later                               SinceLsn and OpenedAtMillis of each other
+ *                   Nothing of a partition that was split off after the stream had ended
  * </pre>
  *
  * Where partitions are items of their own, Bounds is empty, and each of them has its entry.
@@ -67,6 +68,10 @@ final class StreamItems {
     static AttributeValue encodeBounds(long createdAtMillis, List<ShardLine> bounds) {
         List<AttributeValue> encoded = new ArrayList<>();
         for (ShardLine line : bounds) {
+            if (line.equals(ShardLine.NONE)) {
+                encoded.add(new AttributesBuilder().toMap());
+                continue;
+            }
             ShardLine.Opening first = line.openings().getFirst();
             AttributesBuilder entry = new AttributesBuilder(2);
             entry.put(SINCE, number(first.sinceLsn()));
@@ -136,6 +141,10 @@ final class StreamItems {
         List<ShardLine> bounds = new ArrayList<>();
         for (AttributeValue element : encoded) {
             Item entry = entry(element);
+            if (entry.get(SINCE) == null) {
+                bounds.add(ShardLine.NONE);
+                continue;
+            }
             boolean isAsItBegan = entry.get(LATER) == null;
             List<ShardLine.Opening> openings = new ArrayList<>();
             openings.add(

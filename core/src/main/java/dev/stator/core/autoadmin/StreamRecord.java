@@ -94,6 +94,35 @@ record StreamRecord(
         return with(lines);
     }
 
+    /** The shard that takes the records of the partition at this place, if any does. */
+    Optional<StreamBounds> openShard(int partition) {
+        return bounds.isEmpty() || !bounds.get(partition).isOpen()
+                ? Optional.empty()
+                : Optional.of(
+                        new StreamBounds(
+                                label(),
+                                bounds.get(partition).last().sinceLsn(),
+                                StreamBounds.OPEN));
+    }
+
+    /** The partition at this place was split at an LSN: two shards go on from its open one. */
+    StreamRecord split(int partition, GroupId parent, long lsn, long nowMillis) {
+        if (bounds.isEmpty()) {
+            return this;
+        }
+        List<ShardLine> lines = new ArrayList<>(bounds);
+        ShardLine child = ShardLine.NONE;
+        if (lines.get(partition).isOpen()) {
+            lines.set(
+                    partition,
+                    lines.get(partition)
+                            .with(new StreamBounds(label(), lsn, StreamBounds.OPEN), nowMillis));
+            child = lines.get(partition).branch(parent.value());
+        }
+        lines.add(partition + 1, child);
+        return with(lines);
+    }
+
     /**
      * What of the stream may still be read; empty for nothing.
      *

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *                                      RecordVersion, WriteId, Unhosted, OnDemandSwitches,
  *                                      Policy (none once deleted), PolicyRevision;
  *                                      Streams (StreamItems) where it has any, and Undefined (true)
- *                                      while partitions may not know its present settings
+ *                                      while partitions may not know its present settings;
+ *                                      Splits (PlannedSplit) while any is under way.
  *                                      Where it has Pages (PartItems), its partitions and their
  *                                      shards are not in it: so from feature level 6 on, once it
  *                                      has changed
@@ -79,6 +80,7 @@ final class SystemItems {
     private static final String POLICY_REVISION = "PolicyRevision";
     private static final String STREAMS = "Streams";
     private static final String UNDEFINED = "Undefined";
+    private static final String SPLITS = "Splits";
     private static final String LEVEL = "Level";
     private static final String NODES = "Nodes";
     private static final String EVENTS = "Events";
@@ -194,6 +196,12 @@ final class SystemItems {
         if (!record.isDefined()) {
             item.put(UNDEFINED, new AttributeValue.Bool(true));
         }
+        if (!record.splits().isEmpty()) {
+            item.put(
+                    SPLITS,
+                    new AttributeValue.L(
+                            record.splits().stream().map(PlannedSplit::encode).toList()));
+        }
         record.unknown().attributes().forEach(item::put);
         return item.toItem();
     }
@@ -242,6 +250,7 @@ final class SystemItems {
                         policy(item),
                         StreamItems.decode(list(item, STREAMS)),
                         item.get(UNDEFINED) == null,
+                        list(item, SPLITS).stream().map(PlannedSplit::decode).toList(),
                         Item.EMPTY);
         return record.withUnknown(unknown(item, encode(record, "")));
     }

@@ -31,14 +31,14 @@ final class TableDefining {
     /** The latest answer of each partition. */
     private final SortedMap<GroupId, TableDefined> answers = new TreeMap<>();
 
-    private final List<PartitionDescriptor> partitions;
+    private final TableRecord began;
     private long askAtNanos;
 
     TableDefining(Tenure tenure, TableRecord record) {
         this.tenure = tenure;
         this.version = record.version();
         this.definition = record.definition();
-        this.partitions = record.table().partitions();
+        this.began = record;
         this.askAtNanos = tenure.nowNanos();
     }
 
@@ -48,12 +48,17 @@ final class TableDefining {
         }
     }
 
+    /** Partitions may be split meanwhile. */
+    private TableRecord present() {
+        return tenure.records().find(began.id()).orElse(began);
+    }
+
     void ask() {
         if (askAtNanos - tenure.nowNanos() > 0) {
             return;
         }
         askAtNanos = tenure.nowNanos() + ASK_AGAIN_NANOS;
-        for (PartitionDescriptor partition : partitions) {
+        for (PartitionDescriptor partition : present().table().partitions()) {
             GroupId group = new GroupId(partition.groupId());
             tenure.routes()
                     .find(group)
@@ -67,12 +72,13 @@ final class TableDefining {
 
     /** All partitions know the table as it is in the record. */
     boolean isKnown() {
-        return answers.size() == partitions.size();
+        TableRecord record = present();
+        return !record.mayLackPartition() && answers.size() == record.table().partitions().size();
     }
 
     /** Whether a partition that has not answered lacks the nodes to have a leader at present. */
     boolean lacksNodes() {
-        for (PartitionDescriptor partition : partitions) {
+        for (PartitionDescriptor partition : present().table().partitions()) {
             List<Member> members = Members.of(partition);
             long away = members.stream().filter(it -> tenure.feed().isAway(it.node())).count();
             if (2 * away >= members.size()
@@ -100,7 +106,7 @@ final class TableDefining {
     TableRecord noted(TableRecord record) {
         StreamRecord stream = record.latestStream();
         List<StreamBounds> bounds = new ArrayList<>();
-        for (PartitionDescriptor partition : partitions) {
+        for (PartitionDescriptor partition : record.table().partitions()) {
             TableDefined answer = answers.get(new GroupId(partition.groupId()));
             if (answer != null) {
                 answer.stream().ifPresent(bounds::add);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param policy null where the table never had one
  * @param streams that it has and had, the latest last; one that ended is forgotten after a while
  * @param isDefined whether all partitions know the latest stream, and when items expire
+ * @param splits that are under way
  * @param unknown attributes of the item that a newer version wrote, which are kept
  */
 record TableRecord(
@@ -44,6 +46,7 @@ record TableRecord(
         @Nullable TablePolicy policy,
         List<StreamRecord> streams,
         boolean isDefined,
+        List<PlannedSplit> splits,
         Item unknown) {
     /** Beyond that the oldest stream is forgotten early. */
     static final int MAX_STREAMS = 50;
@@ -52,12 +55,21 @@ record TableRecord(
         unhosted = List.copyOf(unhosted);
         onDemandSwitches = List.copyOf(onDemandSwitches);
         streams = List.copyOf(streams);
+        splits = List.copyOf(splits);
     }
 
     static TableRecord created(TableDescriptor table, @Nullable TablePolicy policy) {
         TableRecord record =
                 new TableRecord(
-                        table, 1, List.of(), List.of(), policy, List.of(), true, Item.EMPTY);
+                        table,
+                        1,
+                        List.of(),
+                        List.of(),
+                        policy,
+                        List.of(),
+                        true,
+                        List.of(),
+                        Item.EMPTY);
         TableSettings settings = table.settings();
         return settings.stream() == null && settings.timeToLive() == null
                 ? record
@@ -85,6 +97,7 @@ record TableRecord(
                 policy,
                 streams,
                 isDefined,
+                splits,
                 unknown);
     }
 
@@ -97,6 +110,7 @@ record TableRecord(
                 policy,
                 streams,
                 isDefined,
+                splits,
                 unknown);
     }
 
@@ -109,12 +123,21 @@ record TableRecord(
                 newPolicy,
                 streams,
                 isDefined,
+                splits,
                 unknown);
     }
 
     TableRecord withUnknown(Item attributes) {
         return new TableRecord(
-                table, version, unhosted, onDemandSwitches, policy, streams, isDefined, attributes);
+                table,
+                version,
+                unhosted,
+                onDemandSwitches,
+                policy,
+                streams,
+                isDefined,
+                splits,
+                attributes);
     }
 
     private TableRecord with(long newVersion, List<StreamRecord> newStreams, boolean defined) {
@@ -126,6 +149,7 @@ record TableRecord(
                 policy,
                 newStreams,
                 defined,
+                splits,
                 unknown);
     }
 
@@ -208,7 +232,10 @@ record TableRecord(
         if (latest == null) {
             return Optional.empty();
         }
-        StreamRecord known = latest.with(told, table, nowMillis);
+        // Who finds one shard that goes on from a split must find both.
+        Map<GroupId, StreamBounds> unsplit = new TreeMap<>(told);
+        splits.forEach(split -> unsplit.remove(split.parent()));
+        StreamRecord known = latest.with(unsplit, table, nowMillis);
         List<StreamRecord> changed = new ArrayList<>(streams);
         changed.set(changed.size() - 1, known);
         return known.equals(latest) ? Optional.empty() : Optional.of(withStreams(changed));
@@ -261,12 +288,69 @@ record TableRecord(
                 .toList();
     }
 
+    // ---- Splits
+
+    TableRecord withSplits(List<PlannedSplit> planned) {
+        return new TableRecord(
+                table,
+                version + 1,
+                unhosted,
+                onDemandSwitches,
+                policy,
+                streams,
+                isDefined,
+                planned,
+                unknown);
+    }
+
+    TableRecord without(PlannedSplit over) {
+        return withSplits(splits.stream().filter(split -> !split.equals(over)).toList());
+    }
+
+    /** The split was made at an LSN of the parent. */
+    TableRecord split(PlannedSplit split, long lsn, long nowMillis) {
+        int place = split.placeIn(table.partitions());
+        if (place >= 0) {
+            return changed(table.withPartitions(split.madeIn(table.partitions())))
+                    .with(
+                            version,
+                            streams.stream()
+                                    .map(stream ->
+                                            stream.split(place, split.parent(), lsn, nowMillis))
+                                    .toList(),
+                            isDefined)
+                    .without(split);
+        }
+        List<SecondaryIndex.Global> indexes =
+                table.schema().globalIndexes().stream()
+                        .map(index ->
+                                index.withPlacement(
+                                        new SecondaryIndex.Placement(
+                                                index.placement().id(),
+                                                split.madeIn(index.placement().partitions()))))
+                        .toList();
+        // The table's partitions send changes to those of the index that they know.
+        return changed(table.withSchema(table.schema().withGlobalIndexes(indexes)))
+                .with(version, streams, false)
+                .without(split);
+    }
+
+    /** Whether the table itself may have a partition that the record lacks. */
+    boolean mayLackPartition() {
+        return splits.stream().anyMatch(split -> split.placeIn(table.partitions()) >= 0);
+    }
+
     /** Every replica that the table has, or is to have. */
     SortedSet<GroupReplica> replicas() {
         SortedSet<GroupReplica> replicas = new TreeSet<>();
         for (PartitionDescriptor partition : table.allPartitions()) {
             for (Member member : Members.of(partition)) {
                 replicas.add(new GroupReplica(new GroupId(partition.groupId()), member.node()));
+                for (PlannedSplit split : splits) {
+                    if (split.parent().value() == partition.groupId()) {
+                        replicas.add(new GroupReplica(split.child(), member.node()));
+                    }
+                }
             }
         }
         return replicas;

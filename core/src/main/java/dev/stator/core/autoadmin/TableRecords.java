@@ -438,6 +438,7 @@ final class TableRecords {
         for (PartitionDescriptor part : record.table().allPartitions()) {
             groups.put(new GroupId(part.groupId()), id);
         }
+        record.splits().forEach(split -> groups.put(split.child(), id)); // Or it would be dropped.
     }
 
     private void forget(TableRecord record) {
@@ -446,6 +447,7 @@ final class TableRecords {
         for (PartitionDescriptor part : record.table().allPartitions()) {
             groups.remove(new GroupId(part.groupId()));
         }
+        record.splits().forEach(split -> groups.remove(split.child()));
     }
 
     // ---- Writing, by the current task
@@ -719,6 +721,7 @@ final class TableRecords {
                         PartitionResponse.ChangesRead _,
                         PartitionResponse.KeptChanges _,
                         PartitionResponse.ShardEnded _,
+                        PartitionResponse.Moved _,
                         PartitionResponse.Got _,
                         PartitionResponse.GotVersion _,
                         PartitionResponse.Page _ ->

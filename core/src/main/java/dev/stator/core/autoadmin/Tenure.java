@@ -95,6 +95,7 @@ final class Tenure {
     private final StreamRetention retention;
     private final ShardRollOver rollOver;
     private final Relocation relocation;
+    private final Splitting splitting;
     private final Journal journal = new Journal(this);
     private final SortedSet<GroupReplica> strangers = new TreeSet<>();
     private final SequencedMap<NodeId, String> names = new LinkedHashMap<>();
@@ -109,6 +110,7 @@ final class Tenure {
         retention = new StreamRetention(this);
         rollOver = new ShardRollOver(this);
         relocation = new Relocation(this);
+        splitting = new Splitting(this);
         partition =
                 new SystemPartition(
                         surroundings.self(), agenda, this::newCallId, surroundings.send());
@@ -164,6 +166,10 @@ final class Tenure {
 
     AutoAdmin.Host host() {
         return surroundings.host();
+    }
+
+    Splitting splitting() {
+        return splitting;
     }
 
     Journal journal() {
@@ -258,6 +264,7 @@ final class Tenure {
     void changed(TableRecord record) {
         TableId id = record.id();
         surroundings.namedKeys().note(record.table());
+        splitting.changed(record);
         switch (record.status()) {
             case CREATING -> hosting.computeIfAbsent(id, table -> new HostingWork(this, record));
             case UPDATING -> {
@@ -401,6 +408,7 @@ final class Tenure {
                 && works.isEmpty()
                 && updates.isEmpty()
                 && definitions.isEmpty()
+                && splitting.isQuiet()
                 && relocation.isQuiet();
     }
 
@@ -437,6 +445,7 @@ final class Tenure {
         retention.enforce();
         rollOver.advance();
         usage.tick();
+        splitting.advance();
         relocation.advance();
         surroundings.leaderChanges().tell(this);
         journal.tick(relocation.takesSystemGroupFrom(surroundings.self().node()));
@@ -461,6 +470,8 @@ final class Tenure {
             case AdminRequest.ListNodes _ -> answerSafely(this::describeNodes, reply);
             case AdminRequest.ListGroups list ->
                     answerSafely(() -> new GroupReader(this).list(list), reply);
+            case AdminRequest.ListPartitions list ->
+                    answerSafely(() -> new PartitionReader(this).list(list.after()), reply);
             case AdminRequest.ListEvents _ ->
                     answerSafely(() -> new AdminResponse.Events(records.events().events()), reply);
             case AdminRequest.DrainNode drain -> submit(new DrainTask(this, drain, reply), reply);

@@ -117,6 +117,11 @@ final class IndexFeed {
         redefine(index);
     }
 
+    /** Whether the index has other partitions now: then another feed asks where they are. */
+    boolean wasSplit(SecondaryIndex.Global index) {
+        return index.placement().partitions().size() != targets.size();
+    }
+
     /** The index became what it is now. */
     void redefine(SecondaryIndex.Global index) {
         backfills = index.state().status() == IndexStatus.CREATING;

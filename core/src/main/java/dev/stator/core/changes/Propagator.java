@@ -106,7 +106,8 @@ public final class Propagator {
             kept.put(index.placement().id(), index);
         }
         for (TableId id : List.copyOf(feeds.keySet())) {
-            if (!kept.containsKey(id)) {
+            SecondaryIndex.Global index = kept.get(id);
+            if (index == null || Objects.requireNonNull(feeds.get(id)).wasSplit(index)) {
                 Objects.requireNonNull(feeds.remove(id)).close();
             }
         }
@@ -123,6 +124,15 @@ public final class Propagator {
     /** Tells the host how far the indexes have got. */
     public void tellProgress() {
         feeds.values().forEach(IndexFeed::tellProgress);
+    }
+
+    /** Of the change records that some index has not taken; as of the last {@link #advance}. */
+    public long untakenBytes() {
+        long recordedBytes = host.records().recordedBytes();
+        return feeds.values().stream()
+                .mapToLong(feed -> recordedBytes - feed.doneBytes())
+                .max()
+                .orElse(0);
     }
 
     /** How far each index is behind. */

@@ -57,6 +57,8 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
                     Command.Prepared _,
                     Command.TableDefined _,
                     Command.RecordsTrimmed _,
+                    Command.SplitOff _,
+                    Command.SplitDeclined _,
                     Command.IndexChanges _ ->
                     Optional.empty();
         };

@@ -4,10 +4,15 @@ import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What an entry of a partition's log does. It carries results, not requests: the leader has
@@ -165,6 +170,34 @@ public sealed interface Command {
             changes = List.copyOf(changes);
         }
     }
+
+    /**
+     * The upper part of the partition's range becomes a partition of its own. No item moves; the
+     * entry carries the rows that the child begins with.
+     *
+     * @param range of the child; the parent ends where that begins
+     * @param members of the child: those of the parent
+     * @param catalog of both from now on; the stream's last shard begins with this entry
+     * @param positions of a partition of an index, by the partition of its table
+     * @param prepared what transactions have prepared in the child's range
+     */
+    record SplitOff(
+            GroupId child,
+            KeyRange range,
+            List<Member> members,
+            Optional<TableCatalog> catalog,
+            SortedMap<GroupId, FeedPosition> positions,
+            List<Prepared> prepared)
+            implements Command {
+        public SplitOff {
+            members = List.copyOf(members);
+            positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
+            prepared = List.copyOf(prepared);
+        }
+    }
+
+    /** No split with this child is made, now or later. */
+    record SplitDeclined(GroupId child) implements Command {}
 
     /** The new state of one item. */
     sealed interface Change {

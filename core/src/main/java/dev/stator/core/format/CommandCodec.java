@@ -42,6 +42,8 @@ import java.util.SequencedMap;
  * prepared := key mark (0 | 1 change)                                 kind 7
  * mark    := id(16) length(varint) ledger-key timestamp(8)
  * transaction-finished := key id(16) (0 | 1 length(varint) command) unchanged-at(varint)    kind 8
+ * split-off: see SplitFields                                          kind 12
+ * split-declined := child(varint)                                     kind 13
  * </pre>
  *
  * A replica that meets a version or kind that it does not know cannot apply the entry; so a new one
@@ -71,6 +73,8 @@ public final class CommandCodec {
     private static final int KIND_TRACKED_CHANGE = 9;
     private static final int KIND_EXPIRIES_CHANGED = 10;
     private static final int KIND_TABLE_WITH_STREAM_DEFINED = 11;
+    private static final int KIND_SPLIT_OFF = 12;
+    private static final int KIND_SPLIT_DECLINED = 13;
 
     private static final int CHANGE_PUT = 1;
     private static final int CHANGE_DELETE = 2;
@@ -115,7 +119,22 @@ public final class CommandCodec {
                 yield writer.toByteArray();
             }
             case Command.IndexChanges changes -> encode(changes);
+            case Command.SplitOff split -> {
+                BinaryWriter writer = start(KIND_SPLIT_OFF, CATALOG_BYTES);
+                SplitFields.write(writer, split);
+                yield writer.toByteArray();
+            }
+            case Command.SplitDeclined(GroupId child) -> {
+                BinaryWriter writer = start(KIND_SPLIT_DECLINED, HEADER_BYTES);
+                writer.writeVarint(child.value());
+                yield writer.toByteArray();
+            }
         };
+    }
+
+    /** Whether an encoded command is a {@link Command.SplitOff}, told without decoding it. */
+    public static boolean isSplit(byte[] command) {
+        return command.length > 1 && command[0] == VERSION && command[1] == KIND_SPLIT_OFF;
     }
 
     /** Whether an encoded command is a {@link Command.Changes}, told without decoding it. */
@@ -132,6 +151,7 @@ public final class CommandCodec {
             case KIND_INDEXES_DEFINED,
                     KIND_TABLE_WITH_STREAM_DEFINED,
                     KIND_RECORDS_TRIMMED,
+                    KIND_SPLIT_DECLINED,
                     KIND_TRANSACTION_FINISHED ->
                     false;
             default -> true;
@@ -376,6 +396,9 @@ public final class CommandCodec {
                     case KIND_EXPIRIES_CHANGED -> ExpiryFields.read(reader);
                     case KIND_PREPARED -> readPrepared(reader);
                     case KIND_TRANSACTION_FINISHED -> readFinished(reader);
+                    case KIND_SPLIT_OFF -> SplitFields.read(reader);
+                    case KIND_SPLIT_DECLINED ->
+                            new Command.SplitDeclined(new GroupId(reader.readVarint()));
                     default ->
                             throw new MalformedEncodingException(
                                     "unknown kind of command: " + kind);

@@ -17,10 +17,12 @@ import java.util.Optional;
  * version(1) ballot-round(8) ballot-owner(16) max-delete-timestamp(8)          version 1
  *     own-rows(1) recorded-bytes(varint) trimmed-lsn(varint) trimmed-bytes(varint)    version 2
  *     configuration: lsn(varint) ballot-round(8) ballot-owner(16) bytes(length, bytes)  version 3
+ *     the same with (0 | 1 configuration), and then a SplitHistory                      version 4
  * </pre>
  *
  * Each version is written only where the one before would not do: version 2 for tables with global
- * secondary indexes, and for such indexes; version 3 for groups whose members were changed.
+ * secondary indexes, and for such indexes; version 3 for groups whose members were changed; version
+ * 4 for partitions that were asked to split.
  *
  * @param appliedBallot of the entry at the applied position; with the LSN it names the entry
  * @param maxDeleteMicros the latest timestamp of a delete in the partition, in microseconds since
@@ -33,10 +35,12 @@ public record PartitionState(
         Ballot appliedBallot,
         long maxDeleteMicros,
         Records records,
-        Optional<Configuration> configuration) {
+        Optional<Configuration> configuration,
+        SplitHistory splits) {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_RECORDS = 2;
     private static final int VERSION_WITH_CONFIGURATION = 3;
+    private static final int VERSION_WITH_SPLITS = 4;
 
     private static final int ENCODED_BYTES = 1 + 4 * Long.BYTES;
 
@@ -45,7 +49,7 @@ public record PartitionState(
 
     /** Of a group that has items only. */
     public PartitionState(Ballot appliedBallot, long maxDeleteMicros) {
-        this(appliedBallot, maxDeleteMicros, Records.NONE, Optional.empty());
+        this(appliedBallot, maxDeleteMicros, Records.NONE, Optional.empty(), SplitHistory.NONE);
     }
 
     /**
@@ -79,10 +83,7 @@ public record PartitionState(
 
     public byte[] encode() {
         BinaryWriter writer = new BinaryWriter(ENCODED_BYTES);
-        int version =
-                configuration.isPresent()
-                        ? VERSION_WITH_CONFIGURATION
-                        : records.equals(Records.NONE) ? VERSION : VERSION_WITH_RECORDS;
+        int version = version();
         writer.writeByte(version);
         write(writer, appliedBallot);
         writer.writeFixed64(maxDeleteMicros);
@@ -92,12 +93,28 @@ public record PartitionState(
             writer.writeVarint(records.trimmedLsn());
             writer.writeVarint(records.trimmedBytes());
         }
+        if (version == VERSION_WITH_SPLITS) {
+            writer.writeBoolean(configuration.isPresent());
+        }
         configuration.ifPresent(present -> {
             writer.writeVarint(present.lsn());
             write(writer, present.ballot());
             writer.writeBytes(present.encode());
         });
+        if (version == VERSION_WITH_SPLITS) {
+            splits.write(writer);
+        }
         return writer.toByteArray();
+    }
+
+    private int version() {
+        if (!splits.equals(SplitHistory.NONE)) {
+            return VERSION_WITH_SPLITS;
+        }
+        if (configuration.isPresent()) {
+            return VERSION_WITH_CONFIGURATION;
+        }
+        return records.equals(Records.NONE) ? VERSION : VERSION_WITH_RECORDS;
     }
 
     /**
@@ -112,7 +129,7 @@ public record PartitionState(
         }
         BinaryReader reader = new BinaryReader(bytes);
         int version = reader.readByte();
-        if (version < VERSION || version > VERSION_WITH_CONFIGURATION) {
+        if (version < VERSION || version > VERSION_WITH_SPLITS) {
             throw new MalformedEncodingException(
                     "unknown version of a replica's state: " + version);
         }
@@ -128,10 +145,13 @@ public record PartitionState(
                                 reader.readVarint());
         Optional<Configuration> configuration =
                 version == VERSION_WITH_CONFIGURATION
+                                || (version == VERSION_WITH_SPLITS && reader.readBoolean())
                         ? Optional.of(readConfiguration(reader))
                         : Optional.empty();
+        SplitHistory splits =
+                version == VERSION_WITH_SPLITS ? SplitHistory.read(reader) : SplitHistory.NONE;
         reader.expectEnd();
-        return new PartitionState(appliedBallot, maxDeleteMicros, records, configuration);
+        return new PartitionState(appliedBallot, maxDeleteMicros, records, configuration, splits);
     }
 
     private static void write(BinaryWriter writer, Ballot ballot) {

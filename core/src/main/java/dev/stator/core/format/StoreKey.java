@@ -8,10 +8,14 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableSchema;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * Where an item lies in the store of a node: eight bytes of the table's id, big-endian, then the
@@ -75,18 +79,33 @@ public final class StoreKey {
 
     /** Where everything is that a replica keeps: items, entries, sizes, and its group's rows. */
     public static List<StoreRange> allOf(ReplicaDescriptor replica) {
+        List<StoreRange> all = sharedOf(replica);
+        all.add(rowsOf(replica.group()));
+        return all;
+    }
+
+    /** The same without its group's rows: what changes hands with a split. */
+    public static List<StoreRange> sharedOf(ReplicaDescriptor replica) {
         List<StoreRange> all = new ArrayList<>();
         long tableId = replica.tableId();
         all.add(itemsOf(tableId, replica.range()));
-        replica.localSchema()
-                .ifPresent(schema -> {
-                    for (int place = 0; place < schema.localIndexes().size(); place++) {
-                        all.add(itemsOf(localIndex(tableId, place), replica.range()));
-                    }
-                    all.add(itemsOf(collectionSizes(tableId), replica.range()));
-                });
-        all.add(rowsOf(replica.group()));
+        all.addAll(localIndexesOf(replica).values());
+        if (replica.localSchema().isPresent()) {
+            all.add(itemsOf(collectionSizes(tableId), replica.range()));
+        }
         return all;
+    }
+
+    /** Where a replica has the entries of each local index, by its name. */
+    public static SequencedMap<String, StoreRange> localIndexesOf(ReplicaDescriptor replica) {
+        SequencedMap<String, StoreRange> ranges = new LinkedHashMap<>();
+        for (SecondaryIndex.Local index :
+                replica.localSchema().map(TableSchema::localIndexes).orElse(List.of())) {
+            ranges.put(
+                    index.name(),
+                    itemsOf(localIndex(replica.tableId(), ranges.size()), replica.range()));
+        }
+        return ranges;
     }
 
     public static byte[] of(long tableId, PlacementKey key) {

@@ -1,12 +1,10 @@
 package dev.stator.core.node;
 
 import dev.stator.core.partition.ChangeReading;
-import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest.FindKeptChanges;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse;
-import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import java.util.Optional;
@@ -31,12 +29,6 @@ final class AbsentReplicas {
         Optional<LogEntry> end = groupStays ? replica.partition().endOfChanges() : Optional.empty();
         end.ifPresent(entry -> port.keepInLog(replica.id(), entry));
         return replica.hasLogged() || end.isPresent();
-    }
-
-    /** What takes a replica out of the store. */
-    static StoreBatch removal(ReplicaDescriptor descriptor) {
-        return StoreBatch.removing(
-                descriptor.group().value(), HostedReplica.storeRanges(descriptor));
     }
 
     /**

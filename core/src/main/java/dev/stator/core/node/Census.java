@@ -1,12 +1,16 @@
 package dev.stator.core.node;
 
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Contents;
 import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
+import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,10 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #PAGE_EVERY_NANOS} each. So a count costs nothing when a write is made, and its age
  * follows from how much there is: seconds for small tables, hours for terabytes (the service itself
  * counts every six hours; API reference, TableDescription). A group that has not changed is not
- * counted again. Every item that is read is checked, too.
+ * counted again. Every item that is read is checked, too. Where a group has more than a partition
+ * is to have, the walk finds the key below which half of that lies.
  *
  * <p>Single owner; pure.
  */
@@ -39,16 +46,22 @@ final class Census {
     /** Groups that are looked at in search of the next one to count, each time. */
     static final int SEARCHED_MAX = 256;
 
+    /** Groups that are too large, told at a time. */
+    private static final int OVERSIZED_MAX = 16;
+
     private static final GroupId START = new GroupId(0);
 
     private final Scanner scanner;
     private final NavigableMap<GroupId, Counted> counted = new TreeMap<>();
+    private final LongSupplier sizeBytesMax;
+    private final NavigableMap<GroupId, PlacementKey> oversized = new TreeMap<>();
     private @Nullable Walk walk;
     private GroupId lastWalked = START;
     private GroupId lastTold = START;
     private long nextPageNanos;
 
-    Census(Scanner scanner, long nowNanos) {
+    Census(Scanner scanner, LongSupplier sizeBytesMax, long nowNanos) {
+        this.sizeBytesMax = sizeBytesMax;
         this.scanner = scanner;
         this.nextPageNanos = nowNanos;
     }
@@ -93,7 +106,9 @@ final class Census {
         private StoreRange rest;
         private Contents present = Contents.NONE;
         private @Nullable Contents items;
+        private final Middle middle;
         private boolean reading;
+        private boolean forgotten;
 
         Walk(Subject subject) {
             this.subject = subject;
@@ -101,15 +116,16 @@ final class Census {
             this.fromLsn = subject.appliedLsn();
             this.ahead = new ArrayDeque<>(subject.localIndexes().entrySet());
             this.rest = subject.items();
+            this.middle = new Middle(sizeBytesMax.getAsLong() / 2, !ahead.isEmpty());
         }
 
         boolean isOver() {
-            return !subject.countable() || subject.ballotRound() != ballotRound;
+            return forgotten || !subject.countable() || subject.ballotRound() != ballotRound;
         }
 
         void readPage() {
             reading = true;
-            Page page = new Page();
+            Page page = new Page(items == null ? middle : null);
             scanner.scan(
                     rest,
                     page,
@@ -133,6 +149,10 @@ final class Census {
                 return;
             }
             present = present.plus(page.contents);
+            PlacementKey key = middle.key;
+            if (items == null && key != null && present.sizeBytes() > sizeBytesMax.getAsLong()) {
+                oversized.put(subject.id(), key);
+            }
             if (page.full()) {
                 rest = new StoreRange(StoreRange.after(page.lastKey), rest.to());
                 return;
@@ -156,6 +176,9 @@ final class Census {
             }
             GroupContents contents = new GroupContents(subject.id(), ballotRound, ofItems, entries);
             counted.put(subject.id(), new Counted(contents, fromLsn));
+            if (ofItems.sizeBytes() <= sizeBytesMax.getAsLong()) {
+                oversized.remove(subject.id());
+            }
             end();
         }
 
@@ -167,6 +190,32 @@ final class Census {
         }
     }
 
+    /** Finds the first place to split at behind so many bytes. Used by one thread at a time. */
+    private static final class Middle {
+        private final boolean keepsCollections;
+        private long bytesLeft;
+        private byte @Nullable [] before;
+        private @Nullable PlacementKey key;
+
+        Middle(long bytes, boolean keepsCollections) {
+            this.bytesLeft = bytes;
+            this.keepsCollections = keepsCollections;
+        }
+
+        void pass(byte[] storeKey, int sizeBytes) {
+            if (key == null && bytesLeft <= 0 && before != null) {
+                key =
+                        SplitKeys.between(
+                                        StoreKey.placementKey(before),
+                                        StoreKey.placementKey(storeKey),
+                                        keepsCollections)
+                                .orElse(null);
+            }
+            before = storeKey;
+            bytesLeft -= sizeBytes;
+        }
+    }
+
     /** Counts a page. Used by one thread at a time. */
     private static final class Page implements Collector {
         private static final byte[] NO_KEY = {};
@@ -175,11 +224,20 @@ final class Census {
         private long bytes;
         private byte[] lastKey = NO_KEY;
         private @Nullable String damage;
+        private final @Nullable Middle middle;
+
+        Page(@Nullable Middle middle) {
+            this.middle = middle;
+        }
 
         @Override
         public boolean collect(byte[] key, byte[] value) {
             try {
-                contents = contents.plusOne(StoredItem.parse(value).sizeBytes());
+                int sizeBytes = StoredItem.parse(value).sizeBytes();
+                contents = contents.plusOne(sizeBytes);
+                if (middle != null) {
+                    middle.pass(key, sizeBytes);
+                }
             } catch (MalformedEncodingException e) {
                 damage = String.valueOf(e.getMessage());
                 return false;
@@ -237,9 +295,27 @@ final class Census {
                 || before.contents().ballotRound() != subject.ballotRound();
     }
 
-    /** This node leads the group no more; the next leader counts for itself. */
-    void leadsNoMore(GroupId group) {
+    /** This node leads the group no more, or it was split: it is to be counted anew. */
+    void forget(GroupId group) {
         counted.remove(group);
+        oversized.remove(group);
+        if (walk != null && walk.subject.id().equals(group)) {
+            walk.forgotten = true;
+        }
+    }
+
+    /** Some of the groups that are to be split for their size. */
+    List<Finding> oversized() {
+        return oversized.entrySet().stream()
+                .limit(OVERSIZED_MAX)
+                .map(each ->
+                        new Finding(
+                                each.getKey(),
+                                0,
+                                0,
+                                Verdict.SPLIT_FOR_SIZE,
+                                Optional.of(each.getValue())))
+                .toList();
     }
 
     /** The next slice of what was counted. For every auto-admin. */

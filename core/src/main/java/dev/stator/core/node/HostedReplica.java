@@ -9,7 +9,7 @@ import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.partition.UnappliableEntryException;
-import dev.stator.core.store.RangeDelete;
+import dev.stator.core.routing.Caller;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
@@ -20,10 +20,10 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.codec.MalformedEncodingException;
-import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
-import dev.stator.model.table.TableSchema;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
@@ -31,13 +31,11 @@ import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupPort;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.KeptLog;
-import dev.stator.replication.Leases;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.RecoveredReplica;
 import dev.stator.replication.ReplicationGroup;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,6 +43,7 @@ import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +59,10 @@ final class HostedReplica
                 AwakeReplicas.Sleeper,
                 LeadershipReturn.Led {
     private final StorageShard shard;
+
+    /** With the range that the partition began with. */
     private final ReplicaDescriptor descriptor;
+
     private final ReplicationGroup group;
     private final IndexMaintenance indexes;
     private Partition partition;
@@ -69,6 +71,8 @@ final class HostedReplica
     private boolean isVoid;
 
     private long recordsPersisted;
+    private final boolean recovered;
+    private Heat heat;
 
     /** Whether the change log was given entries of the group in this run of the node. */
     private boolean hasLogged;
@@ -92,12 +96,17 @@ final class HostedReplica
     /** Who waits for an answer, and under what identifier. */
     private record RemoteCaller(Address address, long callId) implements Caller {}
 
+    /**
+     * @param recovered whether it was there before this run of the node
+     */
     HostedReplica(
             StorageShard shard,
-            Leases leases,
             ReplicaDescriptor descriptor,
             @Nullable RecoveredReplica durable,
+            boolean recovered,
             StorePosition position) {
+        this.recovered = recovered;
+        this.heat = new Heat(descriptor, shard.nowNanos());
         this.shard = shard;
         this.descriptor = descriptor;
         this.indexes = new IndexMaintenance(this, shard);
@@ -105,14 +114,26 @@ final class HostedReplica
         this.group =
                 new ReplicationGroup(
                         new ReplicationGroup.Origin(
-                                descriptor.group(), descriptor.members(), origin, durable != null),
+                                descriptor.group(), descriptor.members(), origin, recovered),
                         shard.limits(),
-                        leases,
+                        shard.leases(),
                         this);
         boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
         Partition found = isWhole ? partitionAt(position) : null;
         this.partition = found == null ? new Partition(descriptor, this, shard.itemCache()) : found;
         this.isVoid = found == null;
+    }
+
+    /** A first member of a group that was split off at an LSN: its log begins there. */
+    static HostedReplica child(StorageShard shard, ReplicaDescriptor descriptor, long lsn) {
+        RecoveredReplica log = new RecoveredReplica();
+        log.replay(new GroupRecord.Checkpoint(Ballot.NONE, lsn, Ballot.NONE, List.of()));
+        return new HostedReplica(shard, descriptor, log, false, StorePosition.VOID);
+    }
+
+    void startAsChild() {
+        group.loseStore();
+        group.checkpoint();
     }
 
     /** Null where the store's record of the position cannot be read. */
@@ -166,9 +187,22 @@ final class HostedReplica
         return hasLogged;
     }
 
-    /** The parts of the store that hold what a replica keeps. */
-    static List<RangeDelete> storeRanges(ReplicaDescriptor descriptor) {
-        return StoreKey.allOf(descriptor).stream().map(RangeDelete::new).toList();
+    /** Whether the WAL has the replica. */
+    boolean isLogged() {
+        return recovered || recordsPersisted > 0;
+    }
+
+    boolean hasItems() {
+        return !isVoid;
+    }
+
+    /** With the range that the partition has in a state. */
+    ReplicaDescriptor descriptorAt(byte[] state) {
+        return PartitionState.decode(state).splits().narrow(descriptor);
+    }
+
+    SplitMessage.Verdict heat() {
+        return heat.verdict(shard.port().splitLimits(), shard.nowNanos());
     }
 
     Partition partition() {
@@ -285,6 +319,7 @@ final class HostedReplica
             group.resign(shard.nowNanos());
             partition.close();
             shard.snapshots().receiver().forget(id());
+            shard.splits().forget(this);
             stopped = true;
         }
     }
@@ -320,6 +355,7 @@ final class HostedReplica
     /** The change log outlasts the items: it is told up to where it has everything. */
     void loseItems() {
         isVoid = true;
+        shard.splits().forget(this);
         partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
         partition.close();
         group.loseStore();
@@ -443,6 +479,9 @@ final class HostedReplica
 
     @Override
     public void send(NodeId to, GroupMessage message) {
+        if (message instanceof GroupMessage.Inquiry && hasFirstMembersOfChild()) {
+            unanswered(to); // Its parent may not come to the split, and its vote may be needed.
+        }
         send(shard.storageOf(to), new Message.Replication(descriptor.group(), message));
     }
 
@@ -462,11 +501,21 @@ final class HostedReplica
 
     @Override
     public void committed(LogEntry entry) {
+        if (isUsable() && !shard.splits().holdsBack(this, entry)) {
+            apply(entry, UnaryOperator.identity());
+        }
+    }
+
+    /**
+     * @param fitted makes of the entry's batch what this node's store is to take
+     */
+    void apply(LogEntry entry, UnaryOperator<StoreBatch> fitted) {
         if (stopped || defect != null || isVoid) {
             return; // What follows an entry that was not applied cannot be applied either.
         }
         try {
-            StoreBatch batch = partition.apply(entry);
+            StoreBatch batch = fitted.apply(partition.apply(entry));
+
             freshness.committed(entry.lsn(), entry.ballot());
             shard.port().applyToStore(batch);
             hasLogged |= batch.logged().isPresent();
@@ -519,15 +568,20 @@ final class HostedReplica
     @Override
     public void unanswered(NodeId member) {
         Configuration present = group.configuration();
-        boolean isFirst =
-                present.lsn() == 0
-                        && present.members().stream().anyMatch(m -> m.node().equals(member));
-        send(
-                shard.storageOf(member),
-                isFirst
-                        ? new Message.HostReplica(shard.newCallId(), descriptor)
-                        : new MembershipMessage.JoinGroup(
-                                descriptor.withMembers(present.members())));
+        boolean isMember = present.members().stream().anyMatch(m -> m.node().equals(member));
+        ReplicaDescriptor told = descriptor.withMembers(present.members());
+        if (isMember && present.lsn() == 0) {
+            send(shard.storageOf(member), new Message.HostReplica(shard.newCallId(), descriptor));
+        } else if (isMember && hasFirstMembersOfChild()) {
+            send(shard.storageOf(member), new SplitMessage.HostChild(told, present.lsn()));
+        } else {
+            send(shard.storageOf(member), new MembershipMessage.JoinGroup(told));
+        }
+    }
+
+    private boolean hasFirstMembersOfChild() {
+        return group.configuration().lsn() > 0
+                && group.configuration().ballot().equals(Ballot.NONE);
     }
 
     // ---- PartitionHost
@@ -545,6 +599,20 @@ final class HostedReplica
             flushLater();
         }
         return lsn;
+    }
+
+    @Override
+    public void accessed(PlacementKey key, boolean writes) {
+        SplitLimits limits = shard.port().splitLimits();
+        if (heat.isWindowOver(limits, shard.nowNanos())) {
+            shard.reports().found(heat.endWindow(limits, shard.nowNanos()));
+        }
+        heat.count(key, writes);
+    }
+
+    /** What was asked of the whole says nothing of the part. */
+    void coolDown() {
+        heat = new Heat(descriptor, shard.nowNanos());
     }
 
     /** Tables can be deleted all the same, which makes room. */
@@ -717,18 +785,11 @@ final class HostedReplica
 
     @Override
     public StoreRange items() {
-        return StoreKey.itemsOf(descriptor.tableId(), descriptor.range());
+        return StoreKey.itemsOf(descriptor.tableId(), partition.descriptor().range());
     }
 
     @Override
     public SequencedMap<String, StoreRange> localIndexes() {
-        SequencedMap<String, StoreRange> ranges = new LinkedHashMap<>();
-        List<SecondaryIndex.Local> indexes =
-                descriptor.localSchema().map(TableSchema::localIndexes).orElse(List.of());
-        for (int place = 0; place < indexes.size(); place++) {
-            long prefix = StoreKey.localIndex(descriptor.tableId(), place);
-            ranges.put(indexes.get(place).name(), StoreKey.itemsOf(prefix, descriptor.range()));
-        }
-        return ranges;
+        return StoreKey.localIndexesOf(partition.descriptor());
     }
 }

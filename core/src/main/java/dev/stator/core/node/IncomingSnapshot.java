@@ -62,7 +62,7 @@ final class IncomingSnapshot {
         this.stored = stored;
     }
 
-    private SnapshotCursor cursor() {
+    SnapshotCursor cursor() {
         return writer == null ? stored : writer.taken();
     }
 
@@ -77,7 +77,9 @@ final class IncomingSnapshot {
                         && present.sender.equals(from)
                         && (offer.snapshotId() < present.id
                                 || (offer.snapshotId() == present.id && present.begun > 0));
-        if (!isLate && !completing && !lacksRoom() && replica.isHelpedBy(offer.lsn())) {
+        if (!shard.tenants().isFree(replica)) {
+            send(from, new SnapshotMessage.SnapshotRefused(replica.id(), offer.snapshotId()));
+        } else if (!isLate && !completing && !lacksRoom() && replica.isHelpedBy(offer.lsn())) {
             transfer = new Transfer(from, offer.snapshotId(), shard.nowNanos());
             send(from, new SnapshotWanted(replica.id(), offer.snapshotId(), cursor()));
         }
@@ -134,6 +136,12 @@ final class IncomingSnapshot {
                 return;
             }
             shard.snapshots().pace().spend(StoreWrite.sizeBytes(chunk.writes()), shard.nowNanos());
+        }
+        boolean begins = writer == null || chunk.index() == 0;
+        if (begins && !shard.tenants().admits(replica, chunk.state())) {
+            transfer = null;
+            send(of.sender, new SnapshotMessage.SnapshotRefused(replica.id(), of.id));
+            return;
         }
         SnapshotWriter to = writerFor(chunk);
         if (to == null) {

@@ -118,6 +118,12 @@ final class IndexMaintenance implements FeedHost {
         return propagator.lags();
     }
 
+    /** Of the change records that some index has not taken. */
+    long untakenBytes() {
+        propagator.advance();
+        return propagator.untakenBytes();
+    }
+
     // ---- Messages
 
     void onMessage(Address from, IndexMessage message) {
@@ -226,7 +232,7 @@ final class IndexMaintenance implements FeedHost {
 
     @Override
     public ReplicaDescriptor partition() {
-        return replica.descriptor();
+        return replica.partition().descriptor();
     }
 
     @Override

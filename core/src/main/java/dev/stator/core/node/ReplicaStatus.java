@@ -2,11 +2,14 @@ package dev.stator.core.node;
 
 import dev.stator.core.changes.Propagator;
 import dev.stator.core.partition.ExpiredItems;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.replication.ReplicationGroup;
 import java.util.SequencedMap;
 
 /**
@@ -20,6 +23,8 @@ import java.util.SequencedMap;
  *     the index; known where it leads
  * @param expired known where it leads
  * @param missingEntries of the log, by member; known where it leads
+ * @param origin with the range that the partition began with
+ * @param heat what follows from the requests that it has taken lately
  */
 public record ReplicaStatus(
         GroupId group,
@@ -34,4 +39,26 @@ public record ReplicaStatus(
         boolean whole,
         SequencedMap<TableId, Propagator.Lag> indexLags,
         ExpiredItems expired,
-        SequencedMap<NodeId, Long> missingEntries) {}
+        SequencedMap<NodeId, Long> missingEntries,
+        ReplicaDescriptor origin,
+        SplitMessage.Verdict heat) {
+    static ReplicaStatus of(HostedReplica replica) {
+        ReplicationGroup group = replica.group();
+        return new ReplicaStatus(
+                group.id(),
+                group.leads(),
+                replica.partition().serves(),
+                group.leaderBallot(),
+                group.baseLsn(),
+                group.committedLsn(),
+                group.lastLsn(),
+                group.configuration(),
+                replica.stopped(),
+                replica.isUsable(),
+                replica.indexes().lags(),
+                replica.partition().expiredItems(),
+                group.missingEntries(),
+                replica.descriptor(),
+                replica.heat());
+    }
+}

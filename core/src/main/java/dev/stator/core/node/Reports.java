@@ -2,18 +2,23 @@ package dev.stator.core.node;
 
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.ProgressTold;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Tells every MemDS and auto-admin of a shard's groups: news at once, and a slice of everything
@@ -22,12 +27,16 @@ import java.util.Objects;
 final class Reports {
     private static final long REPORT_NANOS = 1_000_000_000L;
 
+    /** Of the hottest partitions, told each second. */
+    private static final int FINDINGS_MAX = 256;
+
     private final Address address;
     private final ShardPort port;
     private final PeerWatch peers;
     private final RouteReporter routes = new RouteReporter();
     private final Census census;
     private final LeadershipReturn leaderships = new LeadershipReturn();
+    private final Map<GroupId, Finding> findings = new TreeMap<>();
     private long nextNanos;
 
     Reports(Address address, ShardPort port, PeerWatch peers, long nowNanos) {
@@ -42,6 +51,7 @@ final class Reports {
                                         new ShardPort.StoreScan(range, true, collector),
                                         done,
                                         damaged),
+                        () -> port.splitLimits().sizeBytes(),
                         nowNanos);
     }
 
@@ -52,7 +62,20 @@ final class Reports {
 
     void leadsNoMore(GroupId group) {
         routes.leadsNoMore(group);
-        census.leadsNoMore(group);
+        census.forget(group);
+    }
+
+    void found(Finding finding) {
+        if (!finding.group().equals(GroupId.SYSTEM)) {
+            findings.put(finding.group(), finding);
+        }
+    }
+
+    /** What was counted of the replica is of more than it has. */
+    void wasSplit(HostedReplica replica) {
+        replica.coolDown();
+        findings.remove(replica.id());
+        census.forget(replica.id());
     }
 
     /** Tells what the shard has come to lead since the last time. */
@@ -74,7 +97,20 @@ final class Reports {
             tellAdmins(progress(slice, replicas));
             tellAdmins(routes.nextReplicas());
             tellAdmins(census.nextCounted());
+            tellFindings();
             leaderships.look(led(slice, replicas), nowNanos);
+        }
+    }
+
+    private void tellFindings() {
+        List<Finding> told = new ArrayList<>(census.oversized());
+        findings.values().stream()
+                .sorted(Comparator.comparingLong(Finding::load).reversed())
+                .limit(FINDINGS_MAX)
+                .forEach(told::add);
+        findings.clear();
+        if (!told.isEmpty() && port.featureLevel() >= FeatureLevel.SPLITS) {
+            tellAdmins(new SplitMessage.FindingsTold(told));
         }
     }
 

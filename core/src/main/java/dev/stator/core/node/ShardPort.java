@@ -169,6 +169,10 @@ public interface ShardPort {
      */
     long storeBehindNanos();
 
+    default SplitLimits splitLimits() {
+        return SplitLimits.DEFAULT;
+    }
+
     /** Whether this node may lead groups; where not, others are to do it. */
     default boolean mayLead() {
         return true;

@@ -1,10 +1,11 @@
 package dev.stator.core.node;
 
-import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,8 +28,8 @@ final class SnapshotReceiver {
 
     private final Map<GroupId, SnapshotCursor> found = new TreeMap<>();
 
-    /** What takes parts out of the store that have no replica. */
-    private final Map<GroupId, StoreBatch> removals = new TreeMap<>();
+    /** The former replicas whose parts have none now. */
+    private final Map<GroupId, ReplicaDescriptor> orphans = new TreeMap<>();
 
     private final long removalAtNanos;
     private long takenBytes;
@@ -49,20 +50,47 @@ final class SnapshotReceiver {
     }
 
     /**
-     * Takes a group without a replica out of the store. A part of a snapshot stays for a while: a
+     * Takes groups without a replica out of the store. A part of a snapshot stays for a while: a
      * new member has no log before its first one is whole, and is asked to join again.
      */
-    void removeUnlessWanted(GroupId group, StoreBatch removal) {
-        if (found.containsKey(group)) {
-            removals.put(group, removal);
-        } else {
-            shard.port().applyToStore(removal);
+    void removeUnlessWanted(List<ReplicaDescriptor> former) {
+        former.stream()
+                .filter(left -> found.containsKey(left.group()))
+                .forEach(left -> orphans.put(left.group(), left));
+        former.stream()
+                .filter(left -> !orphans.containsKey(left.group()))
+                .forEach(shard.tenants()::remove);
+    }
+
+    /** Another replica is about to delete keys that parts without a replica may have. */
+    void giveUpOrphans(ReplicaDescriptor other) {
+        for (ReplicaDescriptor orphan : orphans.values()) {
+            if (orphan.tableId() == other.tableId()
+                    && orphan.range().intersect(other.range()).isPresent()
+                    && found.remove(orphan.group()) != null) {
+                shard.port().applyToStore(StorePosition.voiding(orphan.group()));
+            }
+        }
+    }
+
+    /** The same for the part that a replica without items has, if that reaches a key. */
+    void giveUpPart(HostedReplica replica, PlacementKey key) {
+        IncomingSnapshot snapshot = incoming.get(replica.id());
+        SnapshotCursor cursor =
+                snapshot != null
+                        ? snapshot.cursor()
+                        : found.getOrDefault(replica.id(), SnapshotCursor.START);
+        // One that has stopped has forgotten its cursor, which the store has not.
+        if ((replica.stopped() || !cursor.isStart())
+                && replica.descriptorAt(cursor.state()).range().contains(key)) {
+            forget(replica.id());
+            shard.port().applyToStore(StorePosition.voiding(replica.id()));
         }
     }
 
     /** The group has a replica here, whose is what the store has. */
     void hosts(GroupId group) {
-        removals.remove(group);
+        orphans.remove(group);
     }
 
     /** An offer or a chunk. */
@@ -119,10 +147,11 @@ final class SnapshotReceiver {
                 }
             }
         }
-        if (!removals.isEmpty() && shard.nowNanos() - removalAtNanos >= 0) {
-            removals.values().forEach(shard.port()::applyToStore);
-            found.keySet().removeAll(removals.keySet());
-            removals.clear();
+        if (!orphans.isEmpty() && shard.nowNanos() - removalAtNanos >= 0) {
+            List<ReplicaDescriptor> unwanted = List.copyOf(orphans.values());
+            found.keySet().removeAll(orphans.keySet());
+            orphans.clear();
+            unwanted.forEach(shard.tenants()::remove);
         }
     }
 

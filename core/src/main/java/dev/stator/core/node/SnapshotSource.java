@@ -82,7 +82,7 @@ final class SnapshotSource {
      * @return above which LSN the log is needed
      */
     long resume(SnapshotCursor held) {
-        if (held.isStart() || held.lsn() < replica.group().baseLsn()) {
+        if (held.isStart() || held.lsn() < replica.group().baseLsn() || isSplitSince(held)) {
             return viewed.appliedLsn();
         }
         cursor = held;
@@ -92,7 +92,15 @@ final class SnapshotSource {
     /** Whether the log has what the receiver lacks, and the view no less than the receiver. */
     boolean canGoOn() {
         long neededLsn = cursor.isStart() ? viewed.appliedLsn() : cursor.lsn();
-        return neededLsn >= replica.group().baseLsn() && neededLsn <= viewed.appliedLsn();
+        return neededLsn >= replica.group().baseLsn()
+                && neededLsn <= viewed.appliedLsn()
+                && !isSplitSince(cursor);
+    }
+
+    /** A copy is of one range from its first row to its last. */
+    private boolean isSplitSince(SnapshotCursor from) {
+        return !from.isStart()
+                && !replica.descriptorAt(from.state()).equals(replica.descriptorAt(viewed.state()));
     }
 
     boolean isReading() {
@@ -150,7 +158,7 @@ final class SnapshotSource {
     /** Neither completion is called once it has ended. */
     void readRows(Consumer<Piece> then, Runnable damaged) {
         Deque<StoreRange> left = new ArrayDeque<>();
-        for (StoreRange range : StoreKey.allOf(replica.descriptor())) {
+        for (StoreRange range : StoreKey.allOf(replica.descriptorAt(viewed.state()))) {
             range.notBelow(cursor.key()).ifPresent(left::add);
         }
         reading = true;

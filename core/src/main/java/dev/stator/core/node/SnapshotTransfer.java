@@ -7,9 +7,11 @@ import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
+import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *           SnapshotWanted             the last chunk is taken; no progress for a while;
- *  OFFERED ───────────────► SENDING ─► the leadership ends; the store is damaged ──► ENDED
+ *  OFFERED ───────────────► SENDING ─► the leadership ends; a split; the store is damaged ──► ENDED
  * </pre>
  *
  * A few chunks are on their way at a time, and those that are not answered are sent again. The next
@@ -71,7 +73,7 @@ final class SnapshotTransfer {
         if (message.snapshotId() != id) {
             return;
         }
-        if (!leads()) {
+        if (!maySend() || message instanceof SnapshotMessage.SnapshotRefused) {
             end();
         } else if (message instanceof SnapshotMessage.SnapshotTaken taken) {
             onTaken(taken.index());
@@ -80,8 +82,8 @@ final class SnapshotTransfer {
         }
     }
 
-    private boolean leads() {
-        return replica.isUsable() && replica.leads();
+    private boolean maySend() {
+        return replica.isUsable() && replica.leads() && !shard.splits().awaitsSecondStore(replica);
     }
 
     private void sendFrom(SnapshotCursor held) {
@@ -114,7 +116,7 @@ final class SnapshotTransfer {
                 && !allRead
                 && !from.isReading()
                 && unanswered.size() < WINDOW) {
-            if (!leads() || !from.canGoOn()) {
+            if (!maySend() || !from.canGoOn()) {
                 end();
             } else if (from.hasChanges()) {
                 send(from.readChanges());
@@ -128,9 +130,22 @@ final class SnapshotTransfer {
 
     private void onRows(SnapshotSource from, SnapshotSource.Piece piece) {
         shard.snapshots().pace().spend(StoreWrite.sizeBytes(piece.writes()), shard.nowNanos());
-        send(piece);
         allRead = piece.isLast();
-        if (hasSpans && !allRead && leads()) {
+        Optional<LogEntry> end = replica.partition().endOfChanges();
+        if (allRead && end.isPresent()) {
+            // The receiver's change log begins behind the snapshot. What a stream tells up to there
+            // must outlast a crash here, after which this replica may never apply it again.
+            shard.port().keepInLog(replica.id(), end.get());
+            shard.port()
+                    .flushLog(() -> {
+                        if (!ended) {
+                            send(piece);
+                        }
+                    });
+            return;
+        }
+        send(piece);
+        if (hasSpans && !allRead && maySend()) {
             from.followLog();
         }
         fillWindow();
@@ -164,7 +179,7 @@ final class SnapshotTransfer {
     void onTick() {
         boolean waits = source == null || !unanswered.isEmpty();
         boolean hasBegun = source != null && (!waits || unanswered.element().index() > 0);
-        if (!leads()
+        if (!maySend()
                 || (!hasBegun && !replica.group().needsSnapshot(follower)) // It came too late.
                 || (waits && shard.nowNanos() - progressAtNanos >= shard.timing().stallNanos())) {
             end();

@@ -1,6 +1,5 @@
 package dev.stator.core.node;
 
-import dev.stator.core.format.StoreKey;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -72,7 +71,7 @@ final class SnapshotWriter {
             Runnable failed) {
         this.port = shard.port();
         this.descriptor = descriptor;
-        this.ranges = StoreKey.allOf(descriptor);
+        this.ranges = shard.tenants().vacate(descriptor);
         this.chunkBytes = shard.limits().snapshotChunkBytes();
         this.failed = failed;
         this.stored = from;

@@ -19,6 +19,7 @@ record Snapshots(SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace 
      */
     void onMessage(@Nullable HostedReplica replica, Address from, SnapshotMessage message) {
         if (message instanceof SnapshotMessage.SnapshotWanted
+                || message instanceof SnapshotMessage.SnapshotRefused
                 || message instanceof SnapshotMessage.SnapshotTaken) {
             sender.onMessage(from.node(), message);
         } else if (replica != null && !replica.stopped()) {

@@ -3,7 +3,6 @@ package dev.stator.core.node;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.partition.ItemCache;
-import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
@@ -14,6 +13,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.SplitMessage;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -24,7 +24,6 @@ import dev.stator.replication.NodeMessage;
 import dev.stator.replication.RecoveredReplica;
 import dev.stator.replication.ReplicationGroup;
 import dev.stator.replication.Timing;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -91,14 +90,10 @@ public final class StorageShard {
     private final List<HostedReplica> unflushed = new ArrayList<>();
     private final PeerWatch peers;
 
-    /**
-     * The replicas that the records on their way to the disk belong to; null for other records of
-     * the shard.
-     */
-    private final ArrayDeque<LogTicket> tickets = new ArrayDeque<>();
-
-    private long recordsSynced;
-
+    private final LogTickets tickets;
+    private final Tenants tenants = new Tenants(this);
+    private final Splits splits = new Splits(this);
+    private final SplitOrders orders = new SplitOrders(this);
     private long lastCallId;
     private long nowNanos;
     private boolean started;
@@ -129,16 +124,6 @@ public final class StorageShard {
             long itemCacheBytes,
             long collectionBytesMax) {}
 
-    /**
-     * What follows when a record is durable: news for its replica, the removal of what a dropped
-     * one has in the store, an answer.
-     */
-    private record LogTicket(
-            @Nullable HostedReplica replica,
-            @Nullable StoreBatch removal,
-            @Nullable Envelope answer,
-            long bytes) {}
-
     public StorageShard(Setup setup, ShardPort port, long nowNanos) {
         this.setup = setup;
         this.port = port;
@@ -157,6 +142,7 @@ public final class StorageShard {
         this.checkpoints = new Checkpoints(setup.limits().retainedBytes());
         this.logs = new LogBudget(setup.limits(), nowNanos);
         this.intake = new Intake(setup.limits(), port, logs);
+        this.tickets = new LogTickets(port, intake);
         this.handOver = new HandOver(this, replicas.values());
         this.reports = new Reports(address, port, peers, nowNanos);
         this.routes = reports.routes();
@@ -213,14 +199,6 @@ public final class StorageShard {
         logged.checkIntroduced();
         dropped.putAll(logged.dropped());
         snapshots.receiver().start(storeLostAtStart ? Map.of() : positions);
-        for (ReplicaRecord.Dropped tombstone : dropped.values()) {
-            GroupId group = tombstone.descriptor().group();
-            if (positions.containsKey(group.value())) {
-                snapshots
-                        .receiver()
-                        .removeUnlessWanted(group, AbsentReplicas.removal(tombstone.descriptor()));
-            }
-        }
         if (logged.completeChanges(positions)) {
             port.flushLog(() -> openAll(positions));
         } else {
@@ -237,6 +215,13 @@ public final class StorageShard {
                             : positions.getOrDefault(group.value(), StorePosition.NONE);
             open(known.descriptor(), known.durable(), position);
         }
+        snapshots
+                .receiver()
+                .removeUnlessWanted(
+                        dropped.values().stream()
+                                .map(ReplicaRecord.Dropped::descriptor)
+                                .filter(left -> positions.containsKey(left.group().value()))
+                                .toList());
         logged.clear();
         started = true;
         hostedAtStart.forEach(this::host);
@@ -247,7 +232,8 @@ public final class StorageShard {
             ReplicaDescriptor descriptor,
             @Nullable RecoveredReplica durable,
             StorePosition position) {
-        HostedReplica replica = new HostedReplica(this, leases, descriptor, durable, position);
+        HostedReplica replica =
+                new HostedReplica(this, descriptor, durable, durable != null, position);
         add(replica);
         if (durable == null && descriptor.group().value() <= logsLostUpTo) {
             replica.startWithoutLog();
@@ -259,6 +245,7 @@ public final class StorageShard {
 
     private void add(HostedReplica replica) {
         replicas.put(replica.id(), replica);
+        tenants.add(replica);
         routes.holds(replica.id());
         snapshots.receiver().hosts(replica.id());
     }
@@ -283,24 +270,48 @@ public final class StorageShard {
         }
     }
 
+    /** The same for a first member of a group that was split off at an LSN; see {@link Splits}. */
+    void hostChild(ReplicaDescriptor descriptor, long lsn) {
+        GroupId group = descriptor.group();
+        if (replicas.containsKey(group)
+                || dropped.containsKey(group)
+                || descriptor.members().stream().noneMatch(m -> m.node().equals(setup.self()))) {
+            return;
+        }
+        // A parent that was refilled since the loss, and lacks the split, had no child before it.
+        if (group.value() <= logsLostUpTo && !tenants.awaitsSplit(descriptor)) {
+            join(descriptor);
+            return;
+        }
+        HostedReplica child = HostedReplica.child(this, descriptor, lsn);
+        add(child);
+        child.startAsChild();
+    }
+
+    /** The replica of a group, unless it is still to get its first log. */
+    Optional<HostedReplica> member(GroupId group) {
+        return Optional.ofNullable(dropped.containsKey(group) ? null : replicas.get(group));
+    }
+
     /**
      * Hosts a replica of a group that is there already, from now on. Nothing happens where there is
-     * one, where the group was dropped, or while a former replica is on its way out of the store.
+     * one, where the group was dropped, while a former replica is on its way out of the store, or
+     * while its parent has the items.
      */
     private void join(ReplicaDescriptor descriptor) {
         GroupId group = descriptor.group();
         ReplicaRecord.Dropped before = dropped.get(group);
         boolean mayJoin = before == null || (before.left().isPresent() && !leaving.contains(group));
-        if (replicas.containsKey(group) || !mayJoin) {
+        if (replicas.containsKey(group) || !mayJoin || tenants.awaitsSplit(descriptor)) {
             return;
         }
         if (before == null) { // So that a start finds what is in the store before the log says so.
             before = new ReplicaRecord.Dropped(descriptor, Optional.of(ReplicaRecord.Left.NOTHING));
             dropped.put(group, before);
-            appendTombstone(before, null);
+            tickets.append(before, null, nowNanos);
         }
         HostedReplica replica =
-                new HostedReplica(this, leases, descriptor, null, StorePosition.NONE);
+                new HostedReplica(this, descriptor, null, false, StorePosition.NONE);
         add(replica);
         ReplicaRecord.Left left = before.left().orElse(ReplicaRecord.Left.NOTHING);
         if (group.value() <= logsLostUpTo && left.equals(ReplicaRecord.Left.NOTHING)) {
@@ -372,6 +383,9 @@ public final class StorageShard {
             case MembershipMessage.TellRemoved(GroupId group, NodeId node) ->
                     Optional.ofNullable(replicas.get(group))
                             .ifPresent(replica -> replica.group().tellRemoved(node));
+            case SplitMessage.HostChild(var descriptor, long lsn) -> hostChild(descriptor, lsn);
+            case SplitMessage.SplitPartition split ->
+                    member(split.group()).ifPresent(replica -> orders.take(replica, from, split));
             case IndexMessage.DefineTable define -> onIndexMessage(define.group(), from, define);
             case IndexMessage.EndShard end -> onIndexMessage(end.group(), from, end);
             case IndexMessage.TakeChanges take -> onIndexMessage(take.group(), from, take);
@@ -443,24 +457,7 @@ public final class StorageShard {
     /** The first so many records of this shard are durable. */
     public void onLogSynced(long records, long now) {
         nowNanos = now;
-        SequencedSet<HostedReplica> touched = new LinkedHashSet<>();
-        while (recordsSynced < records) {
-            recordsSynced++;
-            LogTicket ticket = tickets.remove();
-            intake.synced(ticket.bytes());
-            if (ticket.replica() != null) {
-                ticket.replica().onRecordPersisted();
-                touched.add(ticket.replica());
-            }
-            if (ticket.removal() != null) {
-                port.applyToStore(ticket.removal());
-                leaving.remove(new GroupId(ticket.removal().groupId()));
-            }
-            if (ticket.answer() != null) {
-                port.send(ticket.answer());
-            }
-        }
-        for (HostedReplica replica : touched) {
+        for (HostedReplica replica : tickets.onSynced(records)) {
             awake.add(replica);
             replica.afterSync();
         }
@@ -478,8 +475,14 @@ public final class StorageShard {
         HostedReplica replica = replicas.get(group);
         if (replica != null && !replica.stopped()) {
             awake.add(replica);
-            replica.onApplied(lsn);
-            handOver.onApplied(replica);
+            if (splits.onApplied(replica, lsn)) {
+                if (handOver.mayCampaign()) {
+                    awake.tickNow(replica, now);
+                }
+            } else {
+                replica.onApplied(lsn);
+                handOver.onApplied(replica);
+            }
         }
     }
 
@@ -513,7 +516,7 @@ public final class StorageShard {
         HostedReplica replica = replicas.get(group);
         ReplicaRecord.Dropped tombstone = dropped.get(group);
         if (tombstone != null) { // Also of a replica that is about to have a successor.
-            appendTombstone(tombstone, null);
+            tickets.append(tombstone, null, nowNanos);
         } else if (replica != null) {
             checkpoints.want(replica, now);
         }
@@ -577,6 +580,8 @@ public final class StorageShard {
             drop(replica.id(), Optional.of(left), () -> {});
         });
         removed.clear();
+        splits.advance();
+        orders.advance();
         for (HostedReplica replica : unflushed) {
             awake.add(replica);
             replica.flush();
@@ -620,12 +625,13 @@ public final class StorageShard {
         dropped.put(group, tombstone);
         leaving.add(group);
         // Only once the tombstone is durable: the log cannot be replayed on a store without items.
-        appendTombstone(tombstone, AbsentReplicas.removal(replica.descriptor()));
-    }
-
-    private void appendTombstone(ReplicaRecord.Dropped tombstone, @Nullable StoreBatch removal) {
-        tickets.add(new LogTicket(null, removal, null, intake.appended(tombstone, nowNanos)));
-        port.appendLog(tombstone.descriptor().group(), tombstone);
+        tickets.append(
+                tombstone,
+                () -> {
+                    tenants.remove(replica);
+                    leaving.remove(group);
+                },
+                nowNanos);
     }
 
     /** The replica is no member any more, and goes once the present event is done. */
@@ -636,8 +642,7 @@ public final class StorageShard {
     // ---- For the replicas and the parts of this shard
 
     void appendLog(HostedReplica replica, ReplicaRecord record) {
-        tickets.add(new LogTicket(replica, null, null, intake.appended(record, nowNanos)));
-        port.appendLog(replica.descriptor().group(), record);
+        tickets.append(replica, record, nowNanos);
     }
 
     /**
@@ -663,15 +668,7 @@ public final class StorageShard {
 
     /** Answers once all that was written so far is durable. */
     private void answerWhenDurable(Address to, Message message) {
-        LogTicket last = tickets.pollLast();
-        Envelope answer = new Envelope(address, to, message);
-        if (last == null) {
-            port.send(answer);
-        } else if (last.answer() == null) {
-            tickets.add(new LogTicket(last.replica(), last.removal(), answer, last.bytes()));
-        } else {
-            tickets.add(last); // The caller repeats its request; by then the record is durable.
-        }
+        tickets.answerWhenDurable(new Envelope(address, to, message));
     }
 
     /** The replica is to act on its defect once the present event is done. */
@@ -743,6 +740,18 @@ public final class StorageShard {
         return snapshots.receiver().takenBytes();
     }
 
+    Tenants tenants() {
+        return tenants;
+    }
+
+    Splits splits() {
+        return splits;
+    }
+
+    Reports reports() {
+        return reports;
+    }
+
     LogBudget logs() {
         return logs;
     }
@@ -766,25 +775,6 @@ public final class StorageShard {
     /** Reports what the shard hosts, for metrics, tests and checkers. */
     public List<ReplicaStatus> status(long now) {
         nowNanos = now;
-        List<ReplicaStatus> all = new ArrayList<>();
-        for (HostedReplica replica : replicas.values()) {
-            var group = replica.group();
-            all.add(
-                    new ReplicaStatus(
-                            group.id(),
-                            group.leads(),
-                            replica.partition().serves(),
-                            group.leaderBallot(),
-                            group.baseLsn(),
-                            group.committedLsn(),
-                            group.lastLsn(),
-                            group.configuration(),
-                            replica.stopped(),
-                            replica.isUsable(),
-                            replica.indexes().lags(),
-                            replica.partition().expiredItems(),
-                            group.missingEntries()));
-        }
-        return all;
+        return replicas.values().stream().map(ReplicaStatus::of).toList();
     }
 }

@@ -24,6 +24,7 @@ import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.ListEventsRequest;
 import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.ListNodesRequest;
+import dev.stator.core.operations.api.ListPartitionsRequest;
 import dev.stator.core.operations.api.ListStreamsRequest;
 import dev.stator.core.operations.api.ListTablesRequest;
 import dev.stator.core.operations.api.ListTagsOfResourceRequest;
@@ -115,6 +116,7 @@ public final class Operations {
             case UpdateTableRequest update -> UpdateTableOperation.start(update, context);
             case DeleteTableRequest delete -> DeleteTableOperation.start(delete, context);
             case ListNodesRequest _ -> NodeOperations.list(context);
+            case ListPartitionsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);
             case DrainNodeRequest drain -> NodeOperations.drain(drain, context);

@@ -35,7 +35,7 @@ final class CommittedItems implements ItemCache.Owner {
      */
     void read(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
         Bytes cacheKey = Bytes.wrap(key);
-        ItemCache.Image known = cache.find(cacheKey);
+        ItemCache.Image known = cache.find(this, cacheKey);
         if (known != null) {
             then.accept(known.value());
             return;

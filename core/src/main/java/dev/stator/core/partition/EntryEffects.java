@@ -8,6 +8,7 @@ import dev.stator.core.format.EncodedCommand;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.SealedRow;
+import dev.stator.core.format.SplitHistory;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.format.TableCatalog;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param rows changes of all else: entries of local indexes, and what the group keeps for itself
  * @param maxDeleteMicros the latest timestamp of a delete in the entry; zero where there is none
  * @param tracked what else follows from a change of an item; null where nothing does
+ * @param split the command, where it makes or declines a split; else null
  */
 record EntryEffects(
         List<StoreWrite> items,
@@ -42,7 +44,8 @@ record EntryEffects(
         List<RangeDelete> rangeDeletes,
         long maxDeleteMicros,
         Records records,
-        Command.@Nullable TrackedChange tracked) {
+        Command.@Nullable TrackedChange tracked,
+        @Nullable Command split) {
 
     private static final byte[] NOTHING_MORE = {};
 
@@ -55,7 +58,7 @@ record EntryEffects(
             List<RangeDelete> rangeDeletes,
             long maxDeleteMicros,
             Records records) {
-        this(items, rows, rangeDeletes, maxDeleteMicros, records, null);
+        this(items, rows, rangeDeletes, maxDeleteMicros, records, null, null);
     }
 
     /**
@@ -77,14 +80,25 @@ record EntryEffects(
         if (maxDelete == before.maxDeleteMicros()
                 && entry.ballot().equals(before.appliedBallot())
                 && records.equals(before.records())
-                && !changesMembers) {
+                && !changesMembers
+                && split == null) {
             return before;
         }
         return new PartitionState(
                 entry.ballot(),
                 maxDelete,
                 records,
-                changesMembers ? Optional.of(Configuration.of(entry)) : before.configuration());
+                changesMembers ? Optional.of(Configuration.of(entry)) : before.configuration(),
+                splitsAfter(before.splits(), entry.lsn()));
+    }
+
+    private SplitHistory splitsAfter(SplitHistory before, long lsn) {
+        return switch (split) {
+            case Command.SplitOff made ->
+                    SplitHistory.after(new SplitHistory.Split(lsn, made.child(), made.range()));
+            case Command.SplitDeclined(GroupId child) -> before.declined(child);
+            case null, default -> before;
+        };
     }
 
     /**
@@ -94,6 +108,10 @@ record EntryEffects(
         StoreBatch batch =
                 new StoreBatch(
                         partition.group().value(), entry.lsn(), state, writes(), rangeDeletes);
+        if (split instanceof Command.SplitOff made) {
+            return batch.splitting(
+                    SplitRows.firstBatch(made, entry.lsn(), PartitionState.decode(state)));
+        }
         return isForStream() ? batch.logging(entry) : batch;
     }
 
@@ -146,6 +164,9 @@ record EntryEffects(
                     new EntryEffects(List.of(), rows(group, changed), List.of(), 0, before);
             case Command.RecordsTrimmed(long upToLsn, long upToBytes) ->
                     trimmed(group, before, before.trimmed(upToLsn, upToBytes));
+            case Command.SplitOff made ->
+                    ofSplit(made, SplitRows.ofParent(made, partition), before);
+            case Command.SplitDeclined declined -> ofSplit(declined, List.of(), before);
             case Command.IndexChanges(var source, var position, var changes) -> {
                 StoreWrite row =
                         new StoreWrite.Put(
@@ -153,6 +174,10 @@ record EntryEffects(
                 yield ofRow(writes(partition, changes), row, before);
             }
         };
+    }
+
+    private static EntryEffects ofSplit(Command split, List<StoreWrite> rows, Records before) {
+        return new EntryEffects(List.of(), rows, List.of(), 0, before, null, split);
     }
 
     private static EntryEffects ofCollection(
@@ -210,7 +235,8 @@ record EntryEffects(
                 rangeDeletes,
                 Math.max(maxDeleteMicros, deletedMicros),
                 records,
-                tracked);
+                tracked,
+                split);
     }
 
     /** The same with what follows for the stream, and for the time at which the item expires. */
@@ -226,7 +252,7 @@ record EntryEffects(
                 all.add(putExpiry(group, expiry.toSeconds(), key));
             }
         }
-        return new EntryEffects(items, all, rangeDeletes, maxDeleteMicros, records, change);
+        return new EntryEffects(items, all, rangeDeletes, maxDeleteMicros, records, change, split);
     }
 
     private static List<StoreWrite> rows(GroupId group, Command.ExpiriesChanged changed) {

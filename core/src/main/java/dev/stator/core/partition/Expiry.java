@@ -63,7 +63,7 @@ final class Expiry {
     private static final int SEARCHED_ITEMS = 1_000;
     private static final long SEARCH_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final ReplicaDescriptor partition;
+    private ReplicaDescriptor partition;
     private final PartitionHost host;
     private final OwnCommands ownCommands;
     private final Deletions writes;
@@ -107,6 +107,11 @@ final class Expiry {
         this.host = host;
         this.ownCommands = ownCommands;
         this.writes = writes;
+    }
+
+    /** The partition was split; when the child's items expire is forgotten as it comes up. */
+    void narrow(ReplicaDescriptor left) {
+        partition = left;
     }
 
     /** The replica leads no more, or has to begin anew. */
@@ -219,10 +224,13 @@ final class Expiry {
             return;
         }
         FoundExpiries page = new FoundExpiries(wanted);
+        byte[] end = StoreKey.toExclusive(partition.tableId(), partition.range());
         StoreRange items =
                 new StoreRange(
-                        StoreKey.of(partition.tableId(), from),
-                        StoreKey.toExclusive(partition.tableId(), partition.range()));
+                        partition.range().contains(from)
+                                ? StoreKey.of(partition.tableId(), from)
+                                : end,
+                        end);
         scan(
                 items,
                 page,
@@ -361,21 +369,48 @@ final class Expiry {
         }
 
         void begin() {
+            List<Command.Expiry> splitOff = new ArrayList<>();
             for (Command.Expiry expiry : due) {
-                writes.submit(
-                        new Deletion(
-                                new PartitionRequest.Expire(expiry.key(), expiry.seconds()),
-                                this::answered));
+                if (partition.range().contains(expiry.key())) {
+                    writes.submit(
+                            new Deletion(
+                                    new PartitionRequest.Expire(expiry.key(), expiry.seconds()),
+                                    response ->
+                                            done(
+                                                    1,
+                                                    response
+                                                            instanceof PartitionResponse.Written)));
+                } else {
+                    splitOff.add(expiry);
+                }
+            }
+            if (!splitOff.isEmpty()) {
+                forget(splitOff);
             }
         }
 
-        private void answered(PartitionResponse response) {
-            if (!(response instanceof PartitionResponse.Written)) {
-                refused++;
+        private void forget(List<Command.Expiry> gone) {
+            boolean taken =
+                    ownCommands.propose(
+                            CommandCodec.encode(
+                                    new Command.ExpiriesChanged(List.of(), gone, Optional.empty())),
+                            new OwnCommands.Outcome() {
+                                @Override
+                                public void committed() {
+                                    done(gone.size(), true);
+                                }
+                            });
+            if (!taken) {
+                done(gone.size(), false);
             }
-            if (--left == 0 && ofRun == run) {
+        }
+
+        private void done(int count, boolean areGone) {
+            refused += areGone ? 0 : count;
+            left -= count;
+            if (left == 0 && ofRun == run) {
                 busy = false;
-                awaitedLsn = writes.lastLsn();
+                awaitedLsn = Math.max(writes.lastLsn(), ownCommands.lastLsn());
                 ended();
             }
         }

@@ -7,10 +7,12 @@ import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -27,14 +29,37 @@ import java.util.function.Consumer;
 final class IndexTarget {
     private final PartitionHost host;
     private final OwnCommands commands;
-    private final KeyRange range;
-    private final Map<GroupId, FeedPosition> positions = new TreeMap<>();
+
+    /** What the partition began with. */
+    private final KeyRange origin;
+
+    private final Consumer<PlacementKey> written;
+    private KeyRange range;
+    private final SortedMap<GroupId, FeedPosition> positions = new TreeMap<>();
     private final Set<GroupId> inFlight = new TreeSet<>();
 
-    IndexTarget(PartitionHost host, OwnCommands commands, KeyRange range) {
+    /**
+     * @param written told of each entry that is taken
+     */
+    IndexTarget(
+            PartitionHost host,
+            OwnCommands commands,
+            KeyRange range,
+            Consumer<PlacementKey> written) {
         this.host = host;
         this.commands = commands;
+        this.origin = range;
         this.range = range;
+        this.written = written;
+    }
+
+    /** Pieces for other keys wait from now on until their senders know of the split. */
+    void narrow(KeyRange left) {
+        range = left;
+    }
+
+    SortedMap<GroupId, FeedPosition> positions() {
+        return positions;
     }
 
     /** A new leader has read its rows. */
@@ -59,48 +84,51 @@ final class IndexTarget {
             return;
         }
         byte[] command = piece.command().unsafeArray();
-        FeedPosition reached;
+        Command.IndexChanges changes;
         try {
-            reached = check(source, command);
+            changes = check(source, command);
         } catch (MalformedEncodingException e) {
             host.evaluationFailed(e); // Not to be put in a log, where it would stop all replicas.
             answer.accept(Optional.empty());
             return;
         }
+        FeedPosition reached = changes.position();
         boolean taken =
-                commands.propose(
-                        command,
-                        new OwnCommands.Outcome() {
-                            @Override
-                            public void committed() {
-                                inFlight.remove(source);
-                                positions.put(source, reached);
-                                answer.accept(Optional.of(reached));
-                            }
+                changes.changes().stream().allMatch(change -> range.contains(change.key()))
+                        && commands.propose(
+                                command,
+                                new OwnCommands.Outcome() {
+                                    @Override
+                                    public void committed() {
+                                        inFlight.remove(source);
+                                        positions.put(source, reached);
+                                        answer.accept(Optional.of(reached));
+                                    }
 
-                            @Override
-                            public void lost() {
-                                answer.accept(Optional.empty());
-                            }
-                        });
+                                    @Override
+                                    public void lost() {
+                                        answer.accept(Optional.empty());
+                                    }
+                                });
         if (taken) {
             inFlight.add(source);
+            changes.changes().forEach(change -> written.accept(change.key()));
         } else {
             answer.accept(Optional.empty());
         }
     }
 
-    private FeedPosition check(GroupId source, byte[] command) {
+    private Command.IndexChanges check(GroupId source, byte[] command) {
         if (command.length > CommandCodec.COMMAND_BYTES_MAX
                 || !(CommandCodec.decode(command) instanceof Command.IndexChanges changes)
                 || !changes.source().equals(source)) {
             throw new MalformedEncodingException("not changes of an index from " + source);
         }
         for (Change change : changes.changes()) {
-            if (!range.contains(change.key())) {
+            if (!origin.contains(change.key())) {
                 throw new MalformedEncodingException("a change of another partition of the index");
             }
         }
-        return changes.position();
+        return changes;
     }
 }

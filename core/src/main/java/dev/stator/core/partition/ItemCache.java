@@ -103,12 +103,14 @@ public final class ItemCache {
 
     /**
      * The last committed image of an item, until the next call; null where only the store knows.
+     * What a partition remembers of keys that it has split off counts for nobody.
      */
-    @Nullable Image find(Bytes key) {
+    @Nullable Image find(Owner owner, Bytes key) {
         Image image = images.get(key);
-        if (image != null) {
-            image.used = true;
+        if (image == null || !image.owner.equals(owner)) {
+            return null;
         }
+        image.used = true;
         return image;
     }
 

@@ -20,7 +20,8 @@ public final class LogReplay {
      */
     public StoreBatch batchOf(LogEntry entry, byte[] stateBefore) {
         PartitionState before = PartitionState.decode(stateBefore);
-        EntryEffects effects = EntryEffects.of(entry, descriptor, local, before.records());
+        EntryEffects effects =
+                EntryEffects.of(entry, before.splits().narrow(descriptor), local, before.records());
         return effects.toBatch(descriptor, entry, effects.stateAfter(before, entry).encode());
     }
 }

@@ -16,6 +16,7 @@ final class OwnCommands {
     private final ArrayDeque<Proposal> committed = new ArrayDeque<>();
 
     private long lastLsn;
+    private boolean paused;
 
     private record Proposal(long lsn, byte[] command, Outcome outcome) {}
 
@@ -40,9 +41,14 @@ final class OwnCommands {
         return lastLsn;
     }
 
+    /** While it is paused no command is taken. */
+    void pause(boolean pauses) {
+        paused = pauses;
+    }
+
     /** Returns false where the log does not take it. */
     boolean propose(byte[] command, Outcome outcome) {
-        OptionalLong lsn = host.propose(command);
+        OptionalLong lsn = paused ? OptionalLong.empty() : host.propose(command);
         if (lsn.isEmpty()) {
             return false;
         }

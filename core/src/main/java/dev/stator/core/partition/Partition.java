@@ -3,6 +3,7 @@ package dev.stator.core.partition;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.SplitHistory;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.PartitionHost.Caller;
@@ -66,7 +67,10 @@ import org.jspecify.annotations.Nullable;
  * replica must be stopped.
  */
 public final class Partition {
-    private final ReplicaDescriptor descriptor;
+    /** With the range that the partition began with. */
+    private final ReplicaDescriptor origin;
+
+    private ReplicaDescriptor descriptor;
     private final PartitionHost host;
     private final Serving serving;
     private final CommittedItems items;
@@ -77,6 +81,7 @@ public final class Partition {
     private final TableRules rules;
     private final IndexTarget target;
     private final Expiry expiry;
+    private final Splitter splitter;
 
     private boolean readsRows;
     private boolean trimming;
@@ -104,6 +109,7 @@ public final class Partition {
             ItemCache cache,
             long appliedLsn,
             byte[] state) {
+        this.origin = descriptor;
         this.descriptor = descriptor;
         this.host = host;
         this.serving = new Serving(host, appliedLsn);
@@ -111,14 +117,29 @@ public final class Partition {
         this.ownCommands = new OwnCommands(host);
         this.local = new LocalIndexes(descriptor);
         this.rules = new TableRules(local);
-        this.target = new IndexTarget(host, ownCommands, descriptor.range());
+        this.target =
+                new IndexTarget(
+                        host, ownCommands, descriptor.range(), key -> host.accessed(key, true));
         this.writes = new Writes(host, serving, items, rules, descriptor);
-        this.reads = new Reads(host, serving, items, local, descriptor.tableId());
+        this.reads = new Reads(host, serving, items, local, descriptor);
         this.expiry = new Expiry(descriptor, host, ownCommands, new Expiring());
         this.takenLsn = appliedLsn;
         this.state = PartitionState.decode(state);
         this.encodedState = this.state.encode();
+        this.splitter =
+                new Splitter(
+                        this,
+                        host,
+                        new Splitter.Parts(serving, writes, ownCommands, rules, target));
         writes.deleted(this.state.maxDeleteMicros());
+        narrow();
+    }
+
+    private void narrow() {
+        descriptor = state.splits().narrow(origin);
+        reads.narrow(descriptor.range());
+        target.narrow(descriptor.range());
+        expiry.narrow(descriptor);
     }
 
     /** A replica that has applied nothing. */
@@ -126,8 +147,18 @@ public final class Partition {
         this(descriptor, host, cache, 0, PartitionState.INITIAL.encode());
     }
 
+    /** With what splits have left of the range, at the last committed entry. */
     public ReplicaDescriptor descriptor() {
         return descriptor;
+    }
+
+    /** At the last committed entry. */
+    public SplitHistory splits() {
+        return state.splits();
+    }
+
+    public Splitter splitter() {
+        return splitter;
     }
 
     /** Up to where the store holds the effects of the log. */
@@ -142,11 +173,15 @@ public final class Partition {
 
     /** Takes a request; it is answered exactly once, now or later, through the host. */
     public void handle(Caller caller, PartitionRequest<?> asked) {
+        if (splitter.holdsBack(caller, asked)) {
+            return;
+        }
         switch (asked) {
             case PartitionRequest.OnItem<?> request -> {
                 if (isHere(caller, request.key())) {
                     PartitionResponse refusal = refusalOf(request);
                     if (refusal == null) {
+                        host.accessed(request.key(), true);
                         writes.submit(caller, request);
                     } else {
                         host.answer(caller, refusal);
@@ -155,37 +190,48 @@ public final class Partition {
             }
             case PartitionRequest.ReadVersion read -> {
                 if (isHere(caller, read.key())) {
+                    host.accessed(read.key(), false);
                     readVersion(caller, read);
                 }
             }
             case PartitionRequest.Get get -> {
                 if (isHere(caller, get.key())) {
+                    host.accessed(get.key(), false);
                     reads.get(caller, get);
                 }
             }
             case PartitionRequest.ReadChanges read -> readChanges(caller, read);
             case PartitionRequest.FindKeptChanges _ -> host.answer(caller, Refusals.NOT_HERE);
-            case PartitionRequest.Range range -> {
-                KeyRange wanted = range.range();
-                Optional<KeyRange> part =
-                        wanted.isEmpty()
-                                ? Optional.of(wanted)
-                                : descriptor.range().intersect(wanted);
-                if (part.isPresent()) {
-                    reads.range(caller, range, part.get());
-                } else {
-                    host.answer(caller, Refusals.NOT_HERE);
-                }
-            }
+            case PartitionRequest.Range range -> readRange(caller, range);
+        }
+    }
+
+    /** Whoever asks for more than the partition began with knows where that ends. */
+    private void readRange(Caller caller, PartitionRequest.Range range) {
+        KeyRange wanted = range.range();
+        Optional<KeyRange> part =
+                wanted.isEmpty() ? Optional.of(wanted) : origin.range().intersect(wanted);
+        if (part.isEmpty()) {
+            host.answer(caller, Refusals.NOT_HERE);
+        } else if (!descriptor.range().contains(part.get())) {
+            host.answer(caller, moved());
+        } else {
+            host.accessed(part.get().from(), false);
+            reads.range(caller, range, part.get());
         }
     }
 
     private boolean isHere(Caller caller, PlacementKey key) {
         boolean here = descriptor.range().contains(key);
         if (!here) {
-            host.answer(caller, Refusals.NOT_HERE);
+            host.answer(caller, origin.range().contains(key) ? moved() : Refusals.NOT_HERE);
         }
         return here;
+    }
+
+    private PartitionResponse moved() {
+        SplitHistory.Split last = state.splits().last().orElseThrow();
+        return new PartitionResponse.Moved(last.child(), last.range());
     }
 
     /**
@@ -213,6 +259,7 @@ public final class Partition {
             writes.abandon(state.maxDeleteMicros());
             ownCommands.abandon();
             expiry.stop();
+            splitter.abandon();
         }
     }
 
@@ -249,6 +296,9 @@ public final class Partition {
             state = after;
             encodedState = state.encode();
             writes.deleted(state.maxDeleteMicros());
+            if (effects.split() != null) {
+                narrow();
+            }
         }
         items.committed(entry.lsn(), effects.items());
         urgency = null;
@@ -262,6 +312,9 @@ public final class Partition {
             if (!serving.ready() || !rules.settled()) {
                 urgency = Urgency.NOW; // Somebody may wait for this leader, or for a new index.
             }
+        }
+        if (effects.split() != null) {
+            urgency = Urgency.NOW; // The child begins when the store has it.
         }
         return effects.toBatch(descriptor, entry, encodedState);
     }

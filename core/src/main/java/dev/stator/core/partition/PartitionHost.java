@@ -2,6 +2,7 @@ package dev.stator.core.partition;
 
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import java.util.Optional;
@@ -115,6 +116,9 @@ public interface PartitionHost {
     default void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
         then.accept(toLsn);
     }
+
+    /** The partition has taken a request for a key, or an entry of its index. */
+    default void accessed(PlacementKey key, boolean writes) {}
 
     /** The wall clock in milliseconds since 1970, for the timestamps of items. */
     long wallClockMillis();

@@ -7,6 +7,7 @@ import dev.stator.core.wire.PartitionResponse.Conflict;
 import dev.stator.core.wire.PartitionResponse.Served;
 import dev.stator.core.wire.PartitionResponse.Untimely;
 import dev.stator.core.wire.TransactionMark;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Invariants;
 import java.util.LinkedHashMap;
@@ -73,6 +74,21 @@ final class PreparedItems {
         held.clear();
         found.forEach(prepared ->
                 held.put(prepared.key(), new Held(prepared.mark(), prepared.change(), nowMillis)));
+    }
+
+    /** What is prepared in a range, where nothing is under way. */
+    List<Command.Prepared> in(KeyRange range) {
+        return held.entrySet().stream()
+                .filter(each -> range.contains(each.getKey()))
+                .map(each ->
+                        new Command.Prepared(
+                                each.getKey(), each.getValue().mark, each.getValue().change))
+                .toList();
+    }
+
+    /** Another partition has these keys from now on. */
+    void splitOff(KeyRange range) {
+        held.keySet().removeIf(range::contains);
     }
 
     /** Leadership was lost. */

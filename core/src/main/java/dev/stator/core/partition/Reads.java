@@ -11,11 +11,13 @@ import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.Got;
 import dev.stator.core.wire.PartitionResponse.GotVersion;
 import dev.stator.core.wire.PartitionResponse.Page;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -34,6 +36,7 @@ final class Reads {
     private final CommittedItems items;
     private final LocalIndexes indexes;
     private final long tableId;
+    private KeyRange kept;
     private int gets;
     private int scans;
 
@@ -52,12 +55,26 @@ final class Reads {
             Serving serving,
             CommittedItems items,
             LocalIndexes indexes,
-            long tableId) {
+            ReplicaDescriptor partition) {
         this.host = host;
         this.serving = serving;
         this.items = items;
         this.indexes = indexes;
-        this.tableId = tableId;
+        this.tableId = partition.tableId();
+        this.kept = partition.range();
+    }
+
+    /** What is read of other keys from now on is not to be answered: the store may lose them. */
+    void narrow(KeyRange left) {
+        kept = left;
+    }
+
+    /** Why what was read is not to be answered; null where it is. */
+    private @Nullable PartitionResponse outdated(boolean isInRange) {
+        if (closed) {
+            return Refusals.CLOSED;
+        }
+        return isInRange ? null : Refusals.SPLIT_WHILE_READ;
     }
 
     void get(Caller caller, Get get) {
@@ -76,7 +93,8 @@ final class Reads {
                 key,
                 value -> {
                     gets--;
-                    host.answer(caller, closed ? Refusals.CLOSED : got(get, key, value));
+                    PartitionResponse outdated = outdated(kept.contains(get.key()));
+                    host.answer(caller, outdated != null ? outdated : got(get, key, value));
                 },
                 () -> {
                     gets--;
@@ -106,10 +124,11 @@ final class Reads {
                 value -> {
                     gets--;
                     boolean still = deletedMicros == maxDeleteMicros.getAsLong();
+                    PartitionResponse outdated = outdated(kept.contains(read.key()));
                     host.answer(
                             caller,
-                            closed
-                                    ? Refusals.CLOSED
+                            outdated != null
+                                    ? outdated
                                     : version(read, key, value, still, deletedMicros));
                 },
                 () -> {
@@ -237,9 +256,10 @@ final class Reads {
                 new PartitionHost.ScanEnd() {
                     @Override
                     public void done() {
-                        PartitionResponse answer = closed ? Refusals.CLOSED : page(collector);
+                        PartitionResponse outdated = outdated(holds(part));
+                        PartitionResponse answer = outdated != null ? outdated : page(collector);
                         if (fetch && answer instanceof Page entries) {
-                            fetch(caller, range, entries);
+                            fetch(caller, range, part, entries);
                         } else {
                             scans--;
                             host.answer(caller, answer);
@@ -254,11 +274,15 @@ final class Reads {
                 });
     }
 
-    private void fetch(Caller caller, Range range, Page entries) {
+    private boolean holds(KeyRange part) {
+        return kept.contains(part);
+    }
+
+    private void fetch(Caller caller, Range range, KeyRange part, Page entries) {
         new ItemFetch(host, items, indexes, range, entries)
                 .start(answer -> {
                     scans--;
-                    host.answer(caller, closed ? Refusals.CLOSED : answer);
+                    host.answer(caller, Objects.requireNonNullElse(outdated(holds(part)), answer));
                 });
     }
 

@@ -26,6 +26,8 @@ final class Refusals {
     static final Unavailable TOO_MANY_PREPARED =
             new Unavailable("too many items are prepared by transactions");
 
+    static final Unavailable SPLIT_WHILE_READ =
+            new Unavailable("the partition was split during the read");
     static final Unavailable CLOSED =
             new Unavailable("the replica is being taken away or refilled");
 

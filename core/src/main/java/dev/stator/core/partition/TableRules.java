@@ -171,6 +171,11 @@ final class TableRules {
                                         new StreamBounds(shard.label(), lsn, StreamBounds.OPEN))));
     }
 
+    /** The shard of the stream that takes records, if any does. */
+    Optional<StreamBounds> openShard() {
+        return catalog().flatMap(TableCatalog::stream).filter(StreamBounds::isOpen);
+    }
+
     /** Where the last shard of the stream begins, as far as the log is committed. */
     long shardLsn(long committedLsn) {
         return shardLsn <= committedLsn ? shardLsn : appliedShardLsn;

@@ -511,6 +511,15 @@ final class Writes {
         return before == null ? afterDeletes : Math.max(afterDeletes, before.timestampMicros() + 1);
     }
 
+    /** Whether no write is proposed, or waits for its item. */
+    boolean isIdle() {
+        return keys.isEmpty() && proposed.isEmpty();
+    }
+
+    PreparedItems prepared() {
+        return prepared;
+    }
+
     /** The last write of this ballot; zero where there was none. */
     long lastProposedLsn() {
         return lastProposedLsn;

@@ -41,6 +41,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
                     AdminRequest.ListStreams _,
                     AdminRequest.ListEvents _,
                     AdminRequest.ListGroups _,
+                    AdminRequest.ListPartitions _,
                     AdminRequest.ListNodes _,
                     AdminRequest.ListTables _ ->
                     true;

@@ -12,6 +12,7 @@ import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.MetadataMessage.TableFound;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
@@ -182,6 +183,11 @@ final class Directory {
 
     void noteLeader(GroupId group, NodeId leader) {
         partitions.noteLeader(group, leader);
+    }
+
+    /** A replica says so before MemDS knows. */
+    void noteSplit(TableId table, PartitionRoute parent, PartitionResponse.Moved moved) {
+        partitions.noteSplit(table, parent, moved);
     }
 
     /** The replicas say that this is not where the partition is. */

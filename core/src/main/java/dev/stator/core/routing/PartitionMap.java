@@ -2,6 +2,8 @@ package dev.stator.core.routing;
 
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -67,17 +69,36 @@ final class PartitionMap {
 
     /**
      * Takes over what MemDS says, unless a later leader is known already. Of one leader's time, a
-     * replica's word on who leads is newer than that of MemDS.
+     * replica's word on who leads is newer than that of MemDS. Ranges only shrink.
      */
-    void put(TableId table, PartitionRoute route) {
-        Located known = leastRecentFirst.get(route.group());
+    void put(TableId table, PartitionRoute told) {
+        Located known = leastRecentFirst.get(told.group());
+        PartitionRoute route = known == null ? told : narrowed(told, known.route.range());
         if (known == null || known.route.ballotRound() < route.ballotRound()) {
             replace(table, route);
         } else if (known.route.ballotRound() == route.ballotRound()
                 && !Objects.equals(known.route, route)) {
             Optional<NodeId> leader = known.route.leader();
             replace(table, leader.isPresent() ? withLeader(route, leader.get()) : route);
+        } else if (!known.route.range().equals(route.range())) {
+            replace(table, narrowed(known.route, route.range()));
         }
+    }
+
+    private static PartitionRoute narrowed(PartitionRoute route, KeyRange range) {
+        return range.contains(route.range()) || !route.range().contains(range)
+                ? route
+                : new PartitionRoute(
+                        route.group(), range, route.members(), route.leader(), route.ballotRound());
+    }
+
+    /** A replica of the parent says that it was split. The child begins with the same members. */
+    void noteSplit(TableId table, PartitionRoute parent, PartitionResponse.Moved moved) {
+        put(table, narrowed(parent, new KeyRange(parent.range().from(), moved.range().from())));
+        put(
+                table,
+                new PartitionRoute(
+                        moved.child(), moved.range(), parent.members(), Optional.empty(), 0));
     }
 
     private void replace(TableId table, PartitionRoute route) {

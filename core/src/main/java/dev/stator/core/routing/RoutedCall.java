@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * LOOKING   a use of the directory is under way; found: CALLING; no such partition: ends
  * CALLING   one replica after the other is asked: served or outcome unknown: ends;
  *           another one leads: that one next; nothing done: the next one; all asked: WAITING,
- *           or LOOKING at once if none of them has the partition
+ *           or LOOKING at once if none of them has the partition, or it was split
  * WAITING   for the back-off; then LOOKING
  * </pre>
  *
@@ -56,6 +56,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private @Nullable PartitionRoute route;
     private String lastReason = "not asked yet";
     private int redirects;
+    private int moves;
     private int waits;
     private int strangers;
     private boolean forgotten;
@@ -146,7 +147,16 @@ final class RoutedCall<R extends PartitionResponse.Served>
                 new Envelope(
                         core.self(),
                         Address.storage(target),
-                        new PartitionCall(callId, current.group(), request)));
+                        new PartitionCall(callId, current.group(), within(current))));
+    }
+
+    /** A replica that has less of a range than the route says has to know that, and to tell. */
+    private PartitionRequest<?> within(PartitionRoute current) {
+        if (request instanceof PartitionRequest.Range range
+                && !current.range().contains(range.range())) {
+            return range.of(current.range().intersect(range.range()).orElseThrow(), range.bounds());
+        }
+        return request;
     }
 
     /**
@@ -212,10 +222,21 @@ final class RoutedCall<R extends PartitionResponse.Served>
                 lastReason = "no replica found where it was expected";
                 callNext(current);
             }
+            case PartitionResponse.Moved moved -> moved(current, moved);
             case PartitionResponse.Unavailable(String reason) -> {
                 lastReason = reason;
                 callNext(current);
             }
+        }
+    }
+
+    private void moved(PartitionRoute current, PartitionResponse.Moved moved) {
+        lastReason = "its partition was split";
+        core.directory().noteSplit(table, current, moved);
+        if (moves++ < RouterLimits.MAX_REDIRECTS) {
+            start();
+        } else {
+            waitAndLookAgain();
         }
     }
 

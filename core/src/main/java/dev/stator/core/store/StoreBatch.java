@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param state a few opaque bytes kept with the position and replaced with it, for what the group
  *     must know when it opens its store again; at most {@link #STATE_BYTES_MAX}
  * @param logged an entry that the change log of the node is to keep
+ * @param child the first batch of a group that this one splits off; written with it, or not at all
  */
 public record StoreBatch(
         long groupId,
@@ -22,7 +23,8 @@ public record StoreBatch(
         byte[] state,
         List<StoreWrite> writes,
         List<RangeDelete> rangeDeletes,
-        Optional<LogEntry> logged) {
+        Optional<LogEntry> logged,
+        Optional<StoreBatch> child) {
 
     /** Stands for the applied LSN in a batch that removes the group's position from the store. */
     public static final long POSITION_REMOVED = -1;
@@ -49,12 +51,24 @@ public record StoreBatch(
             byte[] state,
             List<StoreWrite> writes,
             List<RangeDelete> rangeDeletes) {
-        this(groupId, appliedLsn, state, writes, rangeDeletes, Optional.empty());
+        this(groupId, appliedLsn, state, writes, rangeDeletes, Optional.empty(), Optional.empty());
     }
 
     /** The same, and its entry is kept. */
     public StoreBatch logging(LogEntry entry) {
-        return new StoreBatch(groupId, appliedLsn, state, writes, rangeDeletes, Optional.of(entry));
+        return new StoreBatch(
+                groupId, appliedLsn, state, writes, rangeDeletes, Optional.of(entry), child);
+    }
+
+    /** The same with the first batch of a child. */
+    public StoreBatch splitting(StoreBatch first) {
+        return new StoreBatch(
+                groupId, appliedLsn, state, writes, rangeDeletes, logged, Optional.of(first));
+    }
+
+    /** The same where the node is not to have the child: these ranges of it go. */
+    public StoreBatch withoutChild(List<RangeDelete> gone) {
+        return new StoreBatch(groupId, appliedLsn, state, writes, gone, logged, Optional.empty());
     }
 
     /** A batch with an empty state. */

@@ -36,6 +36,7 @@ final class AdminCodec {
     private static final int LIST_GROUPS = 15;
     private static final int LIST_EVENTS = 16;
     private static final int REPLACE_NODE = 17;
+    private static final int LIST_PARTITIONS = 18;
 
     private static final int CHANGE_CAPACITY = 1;
     private static final int CHANGE_DELETION_PROTECTION = 2;
@@ -65,6 +66,7 @@ final class AdminCodec {
     private static final int EVENTS = 12;
     private static final int STREAM_WITH_LATER_SHARDS = 13;
     private static final int NODES_WITH_USAGE = 14;
+    private static final int PARTITIONS = 15;
 
     private static final EnumCode<BillingMode> BILLING_MODES =
             EnumCode.of(List.of(BillingMode.PROVISIONED, BillingMode.PAY_PER_REQUEST));
@@ -197,6 +199,7 @@ final class AdminCodec {
             case LIST_NODES -> new AdminRequest.ListNodes();
             case LIST_GROUPS ->
                     new AdminRequest.ListGroups(reader.readVarint(), reader.readVarint32());
+            case LIST_PARTITIONS -> new AdminRequest.ListPartitions(reader.readVarint());
             case LIST_EVENTS -> new AdminRequest.ListEvents();
             case DRAIN_NODE ->
                     new AdminRequest.DrainNode(reader.readString(), reader.readBoolean());
@@ -214,6 +217,10 @@ final class AdminCodec {
                 writer.writeByte(LIST_GROUPS);
                 writer.writeVarint(after);
                 writer.writeVarint(limit);
+            }
+            case AdminRequest.ListPartitions(long after) -> {
+                writer.writeByte(LIST_PARTITIONS);
+                writer.writeVarint(after);
             }
             case AdminRequest.ListEvents _ -> writer.writeByte(LIST_EVENTS);
             case AdminRequest.DrainNode(var name, boolean leaves) -> {
@@ -396,6 +403,11 @@ final class AdminCodec {
                 Fields.writeList(writer, groups, NodeFields::write);
                 writer.writeBoolean(more);
             }
+            case AdminResponse.Partitions(var partitions, boolean more) -> {
+                writer.writeByte(PARTITIONS);
+                Fields.writeList(writer, partitions, PartitionReport::write);
+                writer.writeBoolean(more);
+            }
             case AdminResponse.Events(var events) -> {
                 writer.writeByte(EVENTS);
                 Fields.writeList(writer, events, NodeFields::write);
@@ -464,6 +476,11 @@ final class AdminCodec {
                     new AdminResponse.Groups(
                             Fields.readList(
                                     reader, NodeFields.GROUP_BYTES_MIN, NodeFields::readGroup),
+                            reader.readBoolean());
+            case PARTITIONS ->
+                    new AdminResponse.Partitions(
+                            Fields.readList(
+                                    reader, PartitionReport.BYTES_MIN, PartitionReport::read),
                             reader.readBoolean());
             case EVENTS ->
                     new AdminResponse.Events(

@@ -80,6 +80,14 @@ public sealed interface AdminMessage extends Message {
          */
         record ListGroups(long after, int limit) implements AboutNodes {}
 
+        /**
+         * Asks for partitions: table by table, its own in the order of their keys and then those of
+         * its indexes.
+         *
+         * @param after the group of the last one that is known; zero for the first
+         */
+        record ListPartitions(long after) implements AboutNodes {}
+
         /** Asks what has become of nodes and groups lately. */
         record ListEvents() implements AboutNodes {}
 
@@ -249,6 +257,12 @@ public sealed interface AdminMessage extends Message {
         record Groups(List<GroupReport> groups, boolean more) implements AdminResponse {
             public Groups {
                 groups = List.copyOf(groups);
+            }
+        }
+
+        record Partitions(List<PartitionReport> partitions, boolean more) implements AdminResponse {
+            public Partitions {
+                partitions = List.copyOf(partitions);
             }
         }
 

@@ -22,7 +22,7 @@ import java.util.List;
  * 4   nodes that join and leave, log replicas, nodes with some roles only, shards that end while
  *     their stream goes on
  * 5   snapshots as files of the store, racks, placement by space and load
- * 6   partitions as items of their own, tables told to MemDS in pieces
+ * 6   splits, partitions as items of their own, tables told to MemDS in pieces
  * </pre>
  */
 public final class FeatureLevel {
@@ -39,6 +39,7 @@ public final class FeatureLevel {
     public static final int SUCCESSORS = 5;
 
     public static final int PLACEMENT = 5;
+    public static final int SPLITS = 6;
 
     /** No item and no message to or from MemDS holds all partitions of a table. */
     public static final int PARTITIONS_APART = 6;
@@ -61,6 +62,11 @@ public final class FeatureLevel {
                     "Nodes cannot be replaced before all nodes of the cluster run a version of Stator"
                             + " that can: drain the node instead");
 
+    private static final ApiError NO_SPLITS_YET =
+            new ApiError.Validation(
+                    "Partitions cannot be listed before all nodes of the cluster run a version of Stator"
+                            + " that splits them");
+
     private FeatureLevel() {}
 
     /** The level that a node must know to read the message. */
@@ -75,10 +81,14 @@ public final class FeatureLevel {
                 case SnapshotMessage.SnapshotChunk chunk ->
                         chunk.span().isPresent() ? SNAPSHOT_FILES : FIRST;
                 case SnapshotMessage.SnapshotTaken _ -> FIRST;
+                case SnapshotMessage.SnapshotRefused _ -> SPLITS;
             };
         }
         if (isAboutPartitionsApart(message)) {
             return PARTITIONS_APART;
+        }
+        if (isAboutSplits(message)) {
+            return SPLITS;
         }
         if (isAboutPlacement(message)) {
             return PLACEMENT;
@@ -118,6 +128,12 @@ public final class FeatureLevel {
                 || message instanceof MetadataMessage.GroupFound
                 || message instanceof MetadataMessage.CompareRoutes
                 || message instanceof MetadataMessage.RoutesCompared;
+    }
+
+    private static boolean isAboutSplits(Message message) {
+        return message instanceof SplitMessage
+                || message instanceof AdminCall(var _, AdminRequest.ListPartitions _)
+                || message instanceof Message.PartitionAnswer(var _, PartitionResponse.Moved _);
     }
 
     private static boolean isAboutPlacement(Message message) {
@@ -165,6 +181,7 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(
                             new ApiError.ResourceNotFound(
                                     Messages.RESOURCE_NOT_FOUND + ": Stream not found"));
+            case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);
             default -> new AdminResponse.Failed(NO_STREAMS_YET);

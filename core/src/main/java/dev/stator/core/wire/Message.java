@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that roles say to each other. A call identifier is chosen by the caller and comes back
@@ -20,6 +21,7 @@ public sealed interface Message
                 SnapshotMessage,
                 IndexMessage,
                 MembershipMessage,
+                SplitMessage,
                 MetadataMessage,
                 AdminMessage {
 
@@ -37,6 +39,8 @@ public sealed interface Message
                     MembershipMessage.ChangeMembers _,
                     MembershipMessage.JoinGroup _,
                     MembershipMessage.TellRemoved _,
+                    SplitMessage.SplitPartition _,
+                    SplitMessage.HostChild _,
                     IndexMessage.DefineTable _,
                     IndexMessage.EndShard _,
                     IndexMessage.TakeChanges _,
@@ -62,6 +66,8 @@ public sealed interface Message
             case ReplicaHosted _,
                     ReplicaDropped _,
                     IndexMessage.TableDefined _,
+                    SplitMessage.FindingsTold _,
+                    SplitMessage.SplitDecided _,
                     MetadataMessage.ReplicasHeld _,
                     MetadataMessage.ContentsCounted _,
                     MetadataMessage.TablesTaken _,
@@ -71,6 +77,26 @@ public sealed interface Message
                     MetadataMessage.UsageTold _,
                     AdminMessage.AdminCall _ ->
                     role == Address.Role.ADMIN;
+        };
+    }
+
+    /** The group whose shard takes it at a storage node; null where its address names the shard. */
+    default @Nullable GroupId addressee() {
+        return switch (this) {
+            case Replication replication -> replication.group();
+            case PartitionCall call -> call.group();
+            case HostReplica host -> host.descriptor().group();
+            case DropReplica drop -> drop.group();
+            case MembershipMessage membership -> membership.group();
+            case SnapshotMessage snapshot -> snapshot.group();
+            case SplitMessage.SplitPartition split -> split.group();
+            case SplitMessage.HostChild host -> host.descriptor().group();
+            case IndexMessage.DefineTable define -> define.group();
+            case IndexMessage.EndShard end -> end.group();
+            case IndexMessage.TakeChanges take -> take.group();
+            case IndexMessage.ChangesTaken taken -> taken.source();
+            case IndexMessage.ChangesNotTaken notTaken -> notTaken.source();
+            default -> null;
         };
     }
 

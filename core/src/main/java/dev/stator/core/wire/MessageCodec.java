@@ -33,7 +33,7 @@ public final class MessageCodec {
     /** The newest version that is read, and the one that is written. */
     public static final int VERSION = 1;
 
-    // SnapshotCodec has 9, 10, and 20 to 22.
+    // SnapshotCodec has 9, 10, and 20 to 23.
     private static final int REPLICATION = 1;
     private static final int BETWEEN_NODES = 2;
     private static final int PARTITION_CALL = 3;
@@ -46,6 +46,7 @@ public final class MessageCodec {
     private static final int ADMIN = 12;
     private static final int INDEX = 13;
     private static final int MEMBERSHIP = 14;
+    private static final int SPLIT = 15;
 
     private static final EnumCode<Address.Role> ROLES =
             EnumCode.of(
@@ -156,6 +157,10 @@ public final class MessageCodec {
                 writer.writeByte(MEMBERSHIP);
                 MembershipCodec.write(writer, membership);
             }
+            case SplitMessage split -> {
+                writer.writeByte(SPLIT);
+                SplitCodec.write(writer, split);
+            }
             case MetadataMessage metadata -> {
                 writer.writeByte(METADATA);
                 MetadataCodec.write(writer, metadata);
@@ -201,11 +206,13 @@ public final class MessageCodec {
                     SnapshotCodec.TAKEN,
                     SnapshotCodec.OFFER,
                     SnapshotCodec.WANTED,
+                    SnapshotCodec.REFUSED,
                     SnapshotCodec.CHUNK_WITH_SPAN ->
                     SnapshotCodec.read(reader, kind);
             case METADATA -> MetadataCodec.read(reader);
             case ADMIN -> AdminCodec.read(reader);
             case INDEX -> IndexCodec.read(reader);
+            case SPLIT -> SplitCodec.read(reader);
             case MEMBERSHIP -> MembershipCodec.read(reader);
             default -> throw Fields.unknown("kind of message", kind);
         };

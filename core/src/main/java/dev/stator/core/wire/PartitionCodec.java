@@ -41,6 +41,7 @@ final class PartitionCodec {
     private static final int CHANGES_READ = 14;
     private static final int KEPT_CHANGES = 15;
     private static final int SHARD_ENDED = 16;
+    private static final int MOVED = 17;
 
     private PartitionCodec() {}
 
@@ -297,7 +298,14 @@ final class PartitionCodec {
                 writer.writeVarint(untilMillis);
             }
             case PartitionResponse.ShardEnded() -> writer.writeByte(SHARD_ENDED);
+            case PartitionResponse.Moved moved -> write(writer, moved);
         }
+    }
+
+    private static void write(BinaryWriter writer, PartitionResponse.Moved moved) {
+        writer.writeByte(MOVED);
+        Fields.writeGroup(writer, moved.child());
+        Fields.writeRange(writer, moved.range());
     }
 
     private static void write(BinaryWriter writer, PartitionResponse.GotVersion got) {
@@ -365,6 +373,8 @@ final class PartitionCodec {
                             reader.readVarint(),
                             reader.readVarint());
             case KEPT_CHANGES -> new PartitionResponse.KeptChanges(reader.readVarint());
+            case MOVED ->
+                    new PartitionResponse.Moved(Fields.readGroup(reader), Fields.readRange(reader));
             case SHARD_ENDED -> new PartitionResponse.ShardEnded();
             default -> throw Fields.unknown("kind of answer of a partition", kind);
         };

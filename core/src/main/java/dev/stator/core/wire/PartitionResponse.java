@@ -2,6 +2,8 @@ package dev.stator.core.wire;
 
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.key.KeyRange;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -189,6 +191,14 @@ public sealed interface PartitionResponse {
      * nothing was done.
      */
     record NotHere() implements PartitionResponse {}
+
+    /**
+     * Some of the keys were split off; nothing was done.
+     *
+     * @param child of the partition's last split
+     * @param range that the child began with; the partition ends where that begins
+     */
+    record Moved(GroupId child, KeyRange range) implements PartitionResponse {}
 
     /**
      * The replica cannot serve this now: no lease, too far behind, or a bound is reached; nothing

@@ -10,14 +10,16 @@ import java.util.Optional;
  * before it ended.
  *
  * @param origin the shard that the first of them goes on from: one that was forgotten since all its
- *     records are too old; empty where the partition began with the stream
- * @param openings in their order; one at least
+ *     records are too old, or that of its parent; empty where the partition began with the stream
+ * @param openings in their order; none where the partition was split off after the stream had ended
  * @param untilLsn where the last shard ends; as in {@link StreamBounds}
  */
 public record ShardLine(Optional<ShardName> origin, List<Opening> openings, long untilLsn) {
+    public static final ShardLine NONE = new ShardLine(Optional.empty(), List.of(), 0);
+
     public ShardLine {
         openings = List.copyOf(openings);
-        if (openings.isEmpty()) {
+        if (openings.isEmpty() && untilLsn != 0) {
             throw new IllegalArgumentException("a line without a shard");
         }
     }
@@ -57,6 +59,15 @@ public record ShardLine(Optional<ShardName> origin, List<Opening> openings, long
             all.add(new Opening(told.sinceLsn(), Math.max(nowMillis, last().atMillis() + 1)));
         }
         return new ShardLine(origin, all, told.untilLsn());
+    }
+
+    /** The line of a child, where this one's last shard began with the split. */
+    public ShardLine branch(long parentGroupId) {
+        Opening ended = openings.get(openings.size() - 2);
+        return new ShardLine(
+                Optional.of(new ShardName(ended.atMillis(), parentGroupId)),
+                List.of(last()),
+                untilLsn);
     }
 
     /**

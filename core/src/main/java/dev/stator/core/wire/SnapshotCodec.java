@@ -5,6 +5,7 @@ import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
+import dev.stator.core.wire.SnapshotMessage.SnapshotRefused;
 import dev.stator.core.wire.SnapshotMessage.SnapshotTaken;
 import dev.stator.core.wire.SnapshotMessage.SnapshotWanted;
 import dev.stator.core.wire.SnapshotMessage.Span;
@@ -23,6 +24,7 @@ final class SnapshotCodec {
     static final int OFFER = 20;
     static final int WANTED = 21;
     static final int CHUNK_WITH_SPAN = 22;
+    static final int REFUSED = 23;
 
     private static final int PUT = 1;
     private static final int DELETE = 2;
@@ -44,6 +46,7 @@ final class SnapshotCodec {
                     case SnapshotWanted _ -> WANTED;
                     case SnapshotChunk chunk -> chunk.span().isEmpty() ? CHUNK : CHUNK_WITH_SPAN;
                     case SnapshotTaken _ -> TAKEN;
+                    case SnapshotRefused _ -> REFUSED;
                 });
         Fields.writeGroup(writer, message.group());
         writer.writeVarint(message.snapshotId());
@@ -52,6 +55,7 @@ final class SnapshotCodec {
             case SnapshotWanted wanted -> wanted.cursor().write(writer);
             case SnapshotChunk chunk -> writeChunk(writer, chunk);
             case SnapshotTaken taken -> writer.writeVarint(taken.index());
+            case SnapshotRefused _ -> {}
         }
     }
 
@@ -61,6 +65,7 @@ final class SnapshotCodec {
         return switch (kind) {
             case OFFER -> new SnapshotOffer(group, id, reader.readVarint());
             case WANTED -> new SnapshotWanted(group, id, SnapshotCursor.read(reader));
+            case REFUSED -> new SnapshotRefused(group, id);
             case TAKEN -> new SnapshotTaken(group, id, reader.readVarint32());
             default ->
                     new SnapshotChunk(

@@ -19,8 +19,8 @@ public final class StreamFields {
                             StreamViewType.OLD_IMAGE,
                             StreamViewType.NEW_AND_OLD_IMAGES));
 
-    /** No origin, one opening, and the end. */
-    private static final int LINE_BYTES_MIN = 1 + 3 + 1;
+    /** No origin, no opening, and the end. */
+    private static final int LINE_BYTES_MIN = 3;
 
     private StreamFields() {}
 

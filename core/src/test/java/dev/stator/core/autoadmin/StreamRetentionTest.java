@@ -42,6 +42,7 @@ class StreamRetentionTest {
                         null,
                         List.of(ended),
                         true,
+                        List.of(),
                         Item.EMPTY));
     }
 

@@ -41,7 +41,11 @@ class PartitionStateTest {
         PartitionState.Records records = new PartitionState.Records(true, 300, 7, 200);
         PartitionState state =
                 new PartitionState(
-                        STATE.appliedBallot(), STATE.maxDeleteMicros(), records, Optional.empty());
+                        STATE.appliedBallot(),
+                        STATE.maxDeleteMicros(),
+                        records,
+                        Optional.empty(),
+                        SplitHistory.NONE);
         byte[] bytes = state.encode();
         assertThat(HexFormat.of().formatHex(bytes))
                 .isEqualTo(
@@ -65,9 +69,9 @@ class PartitionStateTest {
         }
         assertThatThrownBy(() -> PartitionState.decode(Arrays.copyOf(bytes, bytes.length + 1)))
                 .isInstanceOf(MalformedEncodingException.class);
-        bytes[0] = 4;
+        bytes[0] = 5;
         assertThatThrownBy(() -> PartitionState.decode(bytes))
                 .isInstanceOf(MalformedEncodingException.class)
-                .hasMessageContaining("version of a replica's state: 4");
+                .hasMessageContaining("version of a replica's state: 5");
     }
 }

@@ -32,7 +32,8 @@ class CensusTest {
     private final TreeMap<byte[], byte[]> store = new TreeMap<>(Arrays::compareUnsigned);
     private final TreeMap<GroupId, Group> groups = new TreeMap<>();
     private final Pages pages = new Pages();
-    private final Census census = new Census(pages, 0);
+    private long sizeBytesMax = Long.MAX_VALUE;
+    private final Census census = new Census(pages, () -> sizeBytesMax, 0);
     private long now;
 
     /** Scans wait until they are let go on. */
@@ -203,7 +204,7 @@ class CensusTest {
         group.ballotRound = 2;
         pass(2);
         assertThat(census.nextCounted().groups().getFirst().ballotRound()).isEqualTo(2);
-        census.leadsNoMore(group.id);
+        census.forget(group.id);
         assertThat(census.nextCounted().groups()).isEmpty();
     }
 

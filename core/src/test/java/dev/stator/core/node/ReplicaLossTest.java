@@ -8,6 +8,7 @@ import dev.stator.core.format.EncodedCommand;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.format.SplitHistory;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StorePosition;
@@ -98,7 +99,8 @@ class ReplicaLossTest extends ShardFixture {
     private static StorePosition applied(long lsn) {
         PartitionState.Records records = PartitionState.Records.NONE.withOwnRows();
         return new StorePosition(
-                lsn, new PartitionState(LED, 0, records, Optional.empty()).encode());
+                lsn,
+                new PartitionState(LED, 0, records, Optional.empty(), SplitHistory.NONE).encode());
     }
 
     // ---- Logs

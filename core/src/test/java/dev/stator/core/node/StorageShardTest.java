@@ -8,6 +8,7 @@ import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.format.SplitHistory;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -96,7 +97,9 @@ class StorageShardTest extends ShardFixture {
     private static StorePosition appliedUpTo(long lsn) {
         PartitionState.Records records = PartitionState.Records.NONE.withOwnRows();
         return new StorePosition(
-                lsn, new PartitionState(LED_BY_B, 0, records, Optional.empty()).encode());
+                lsn,
+                new PartitionState(LED_BY_B, 0, records, Optional.empty(), SplitHistory.NONE)
+                        .encode());
     }
 
     @Test

@@ -274,6 +274,7 @@ final class HistoryChecker {
             case Page page -> positionOfPage(operation, page, floor);
             case PartitionResponse.NotLeader ignored -> 0;
             case PartitionResponse.Unavailable ignored -> 0;
+            case PartitionResponse.Moved moved -> throw new AssertionError(moved);
             case Indeterminate ignored -> 0;
             case PartitionResponse.Conflict _,
                     PartitionResponse.Finished _,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Bytes;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ItemCacheTest {
@@ -26,8 +27,9 @@ class ItemCacheTest {
         return new byte[] {(byte) number};
     }
 
-    private static boolean knows(ItemCache cache, int number) {
-        return cache.find(Bytes.wrap(key(number))) != null;
+    private boolean knows(ItemCache cache, int number) {
+        return Stream.of(replica, other)
+                .anyMatch(owner -> cache.find(owner, Bytes.wrap(key(number))) != null);
     }
 
     private static void put(ItemCache cache, Replica owner, long lsn, int number) {
@@ -70,7 +72,7 @@ class ItemCacheTest {
             cache.committed(replica, i, new StoreWrite.Delete(key(i)));
         }
         cache.trim();
-        ItemCache.Image deleted = cache.find(Bytes.wrap(key(6)));
+        ItemCache.Image deleted = cache.find(replica, Bytes.wrap(key(6)));
         assertThat(deleted).isNotNull();
         assertThat(deleted.value()).isNull();
         assertThat(knows(cache, 1)).isTrue();
@@ -142,5 +144,12 @@ class ItemCacheTest {
         assertThat(knows(cache, 1)).as("not in its store yet").isTrue();
         cache.forget(replica);
         assertThat(knows(cache, 1)).isTrue();
+    }
+
+    @Test
+    void aChildDoesNotGoByWhatItsParentRemembers() {
+        ItemCache cache = new ItemCache(Long.MAX_VALUE);
+        put(cache, replica, 1, 1);
+        assertThat(cache.find(other, Bytes.wrap(key(1)))).isNull();
     }
 }

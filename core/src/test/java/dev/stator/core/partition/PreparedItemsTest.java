@@ -18,6 +18,7 @@ import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.PartitionState.Records;
+import dev.stator.core.format.SplitHistory;
 import dev.stator.core.partition.ScriptedHost.TestCaller;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.Finish;
@@ -300,7 +301,8 @@ class PreparedItemsTest {
                                 before.appliedBallot(),
                                 before.maxDeleteMicros(),
                                 records,
-                                Optional.empty())
+                                Optional.empty(),
+                                SplitHistory.NONE)
                         .encode();
         takeOver();
         assertThat(leader.call(put("b", 1))).isEqualTo(Refusals.INDEXES_TOO_FAR_BEHIND);

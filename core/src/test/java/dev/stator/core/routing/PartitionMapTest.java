@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
@@ -40,5 +41,18 @@ class PartitionMapTest {
         assertThat(leader()).contains(NODE_B);
         map.put(TABLE, ledBy(NODE_A, 4));
         assertThat(leader()).contains(NODE_A);
+    }
+
+    @Test
+    void whatAReplicaSaysOfASplitOutlastsWhatMemDsStillSays() {
+        KeyRange upper = KeyRange.segment(1, 2);
+        GroupId child = new GroupId(23);
+        map.put(TABLE, ledBy(NODE_A, 3));
+        map.noteSplit(TABLE, ledBy(NODE_A, 3), new PartitionResponse.Moved(child, upper));
+        map.put(TABLE, ledBy(NODE_B, 4));
+        assertThat(leader()).contains(NODE_B);
+        assertThat(map.find(TABLE, new Spot.At(upper.from())))
+                .extracting(PartitionRoute::group, PartitionRoute::range)
+                .containsExactly(child, upper);
     }
 }

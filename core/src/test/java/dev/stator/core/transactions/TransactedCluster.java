@@ -7,6 +7,7 @@ import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.routing.Caller;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
@@ -429,6 +430,7 @@ final class TransactedCluster {
                 }
                 case PartitionResponse.NotLeader _,
                         PartitionResponse.NotHere _,
+                        PartitionResponse.Moved _,
                         PartitionResponse.Unavailable _ ->
                         again();
             }

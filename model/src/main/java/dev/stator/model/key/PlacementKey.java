@@ -90,6 +90,17 @@ public record PlacementKey(Bytes bytes) implements Comparable<PlacementKey> {
         return new PlacementKey(Bytes.wrap(Arrays.copyOf(bytes.unsafeArray(), reader.position())));
     }
 
+    /** Whether this is a bound that lies inside of no item collection. */
+    public boolean isBetweenCollections() {
+        return bytes.size() <= HASH_BYTES;
+    }
+
+    /** The shortest bound above a lower key and not above this one. */
+    public PlacementKey boundAbove(PlacementKey lower) {
+        int common = Arrays.mismatch(lower.bytes.unsafeArray(), bytes.unsafeArray());
+        return new PlacementKey(Bytes.copyOf(bytes.unsafeArray(), 0, common + 1));
+    }
+
     /** The hash of the partition key; of a bound, as much as it has of one, in the high bits. */
     public long hash() {
         long hash = 0;

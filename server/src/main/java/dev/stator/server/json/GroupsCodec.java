@@ -4,16 +4,20 @@ import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.GroupsResponse;
 import dev.stator.core.operations.api.ListEventsRequest;
 import dev.stator.core.operations.api.ListGroupsRequest;
+import dev.stator.core.operations.api.ListPartitionsRequest;
+import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.wire.AdminMessage.ClusterEvent;
 import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
+import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** ListGroups and ListEvents. */
+/** ListGroups, ListPartitions and ListEvents. */
 final class GroupsCodec {
     private static final int LIMIT = 1_000;
     private static final int RADIX = 10;
@@ -33,6 +37,10 @@ final class GroupsCodec {
         }
         in.endRequest();
         return new ListGroupsRequest(after == null ? 0 : group(after), LIMIT);
+    }
+
+    static ListPartitionsRequest readPartitions(RequestReader in) {
+        return new ListPartitionsRequest(readList(in).after());
     }
 
     private static long group(String text) {
@@ -76,6 +84,36 @@ final class GroupsCodec {
             out.writeStringProperty(
                     "LastGroup", Long.toUnsignedString(response.next().getAsLong()));
         }
+    }
+
+    static void write(PartitionsResponse response, JsonGenerator out) {
+        out.writeArrayPropertyStart("Partitions");
+        response.partitions().forEach(partition -> write(partition, out));
+        out.writeEndArray();
+        if (response.more()) {
+            out.writeStringProperty(
+                    "LastGroup",
+                    Long.toUnsignedString(response.partitions().getLast().group().value()));
+        }
+    }
+
+    /** Keys are in hexadecimal digits; the last partition's range has an empty end. */
+    private static void write(PartitionReport partition, JsonGenerator out) {
+        out.writeStartObject();
+        out.writeStringProperty("Group", Long.toUnsignedString(partition.group().value()));
+        out.writeStringProperty("Account", partition.owner().accountId());
+        out.writeStringProperty("Table", partition.owner().table());
+        out.writeStringProperty("Index", partition.owner().index());
+        out.writeStringProperty("From", partition.range().from().toString());
+        out.writeStringProperty("To", Objects.toString(partition.range().to(), ""));
+        out.writeStringProperty("Leader", partition.leader());
+        out.writeNumberProperty("Items", partition.contents().itemCount());
+        out.writeNumberProperty("SizeBytes", partition.contents().sizeBytes());
+        out.writeNumberProperty("ReadsPerSecond", partition.heat().readsPerSecond());
+        out.writeNumberProperty("WritesPerSecond", partition.heat().writesPerSecond());
+        out.writeStringProperty("Heat", partition.heat().verdict().name());
+        out.writeStringProperty("Split", partition.split());
+        out.writeEndObject();
     }
 
     static void write(EventsResponse response, JsonGenerator out) {

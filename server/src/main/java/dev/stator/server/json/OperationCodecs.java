@@ -28,6 +28,7 @@ import dev.stator.core.operations.api.ListTablesResponse;
 import dev.stator.core.operations.api.ListTagsOfResourceResponse;
 import dev.stator.core.operations.api.NodesResponse;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.operations.api.PutItemResponse;
 import dev.stator.core.operations.api.PutResourcePolicyResponse;
 import dev.stator.core.operations.api.QueryResponse;
@@ -66,6 +67,11 @@ final class OperationCodecs {
         addTagsAndPolicies();
         addStreams();
         add(Operation.LIST_NODES, NodesCodec::readList, NodesResponse.class, NodesCodec::write);
+        add(
+                Operation.LIST_PARTITIONS,
+                GroupsCodec::readPartitions,
+                PartitionsResponse.class,
+                GroupsCodec::write);
         add(Operation.LIST_GROUPS, GroupsCodec::readList, GroupsResponse.class, GroupsCodec::write);
         add(
                 Operation.LIST_EVENTS,

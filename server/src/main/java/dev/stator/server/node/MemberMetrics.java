@@ -6,6 +6,7 @@ import static dev.stator.server.node.ProcessMetrics.point;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.server.node.ProcessMetrics.NodeStatus;
@@ -35,6 +36,7 @@ final class MemberMetrics {
         all.metricSnapshot(places(nodes));
         all.metricSnapshot(lags(nodes));
         all.metricSnapshot(changes(nodes));
+        all.metricSnapshot(heat(nodes));
         all.metricSnapshot(
                 perNode(
                         "stator_log_replicas",
@@ -115,6 +117,31 @@ final class MemberMetrics {
                                     (double) entries,
                                     Labels.of("node", node.name(), "member", member.name())));
                 }
+            }
+        }
+        return gauge.build();
+    }
+
+    private static GaugeSnapshot heat(List<NodeStatus> nodes) {
+        GaugeSnapshot.Builder gauge =
+                gauge(
+                        "stator_hot_replicas",
+                        "Hot replicas on a node, by what follows for their partitions.");
+        for (NodeStatus node : nodes) {
+            for (Verdict verdict :
+                    List.of(Verdict.SPLIT_FOR_HEAT, Verdict.HOT_KEY, Verdict.SEQUENTIAL)) {
+                long count =
+                        node.replicas().stream()
+                                .filter(replica -> replica.heat() == verdict)
+                                .count();
+                gauge.dataPoint(
+                        point(
+                                (double) count,
+                                Labels.of(
+                                        "node",
+                                        node.name(),
+                                        "verdict",
+                                        verdict.name().toLowerCase(Locale.ROOT))));
             }
         }
         return gauge.build();

@@ -7,13 +7,11 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
@@ -288,7 +286,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private static final long SYSTEM_TABLE = 0;
 
     private int shardOf(GroupId group) {
-        return (int) Long.remainderUnsigned(group.value(), shards.size());
+        return group.shard(shards.size());
     }
 
     private final class ReplayToShards implements WalVisitor {
@@ -444,20 +442,10 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
      * one.
      */
     private int shardFor(Envelope envelope) {
-        return switch (envelope.message()) {
-            case Message.Replication(GroupId group, var ignored) -> shardOf(group);
-            case Message.PartitionCall call -> shardOf(call.group());
-            case Message.HostReplica host -> shardOf(host.descriptor().group());
-            case Message.DropReplica drop -> shardOf(drop.group());
-            case MembershipMessage membership -> shardOf(membership.group());
-            case SnapshotMessage snapshot -> shardOf(snapshot.group());
-            case IndexMessage.DefineTable define -> shardOf(define.group());
-            case IndexMessage.EndShard end -> shardOf(end.group());
-            case IndexMessage.TakeChanges take -> shardOf(take.group());
-            case IndexMessage.ChangesTaken taken -> shardOf(taken.source());
-            case IndexMessage.ChangesNotTaken notTaken -> shardOf(notTaken.source());
-            default -> Math.floorMod(envelope.to().instance(), shards.size());
-        };
+        GroupId group = envelope.message().addressee();
+        return group != null
+                ? shardOf(group)
+                : Math.floorMod(envelope.to().instance(), shards.size());
     }
 
     /** Whether its MemDS knows which tables there are. */

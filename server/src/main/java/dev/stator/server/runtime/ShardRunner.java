@@ -5,6 +5,7 @@ import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.SnapshotView;
+import dev.stator.core.node.SplitLimits;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
@@ -91,6 +92,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     private volatile long logBytes;
     private volatile long snapshotBytes;
     private final StorageShard shard;
+    private final SplitLimits splitLimits = SplitProperties.limits();
 
     /** Waits for others to lead; null where this shard is to stay. Owned by the loop. */
     private @Nullable Runnable handedOver;
@@ -254,6 +256,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public void send(Envelope envelope) {
         node.send(envelope);
+    }
+
+    @Override
+    public SplitLimits splitLimits() {
+        return splitLimits;
     }
 
     @Override

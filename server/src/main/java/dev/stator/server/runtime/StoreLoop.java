@@ -495,9 +495,11 @@ public final class StoreLoop implements AutoCloseable {
         pendingBytes += apply.bytes();
         StoreBatch batch = apply.batch();
         pending.add(batch);
-        pendingLsns
-                .computeIfAbsent(apply.shard(), _ -> new LinkedHashMap<>())
-                .put(new GroupId(batch.groupId()), batch.appliedLsn());
+        Map<GroupId, Long> lsns =
+                pendingLsns.computeIfAbsent(apply.shard(), _ -> new LinkedHashMap<>());
+        lsns.put(new GroupId(batch.groupId()), batch.appliedLsn());
+        batch.child()
+                .ifPresent(child -> lsns.put(new GroupId(child.groupId()), child.appliedLsn()));
     }
 
     private void write() throws IOException {

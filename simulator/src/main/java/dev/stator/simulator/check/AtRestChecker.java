@@ -188,7 +188,9 @@ public final class AtRestChecker {
     private Optional<String> strayRow(SimulatedNode node) {
         TreeMap<byte[], StoreRange> parts = new TreeMap<>(Arrays::compareUnsigned);
         for (ReplicaDescriptor group : groups.values()) {
-            StoreKey.allOf(group).forEach(part -> parts.put(part.from(), part));
+            if (isMember(node, group)) {
+                StoreKey.allOf(group).forEach(part -> parts.put(part.from(), part));
+            }
         }
         List<String> stray = new ArrayList<>();
         try {

@@ -1,7 +1,9 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreWrite;
 import dev.stator.model.history.History;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
@@ -171,6 +173,13 @@ public final class Checkers implements ClusterObserver {
     @Override
     public void applied(SimulatedNode node, StoreBatch batch) {
         log.applied(node.id(), batch);
+        for (StoreWrite row : batch.child().map(StoreBatch::writes).orElse(List.of())) {
+            if (StoreKey.isPrepared(row.key())) {
+                simulation.happened(RareEvent.SPLIT_WITH_PREPARED);
+            } else if (StoreKey.sourceOf(row.key()).isPresent()) {
+                simulation.happened(RareEvent.INDEX_SPLIT);
+            }
+        }
     }
 
     @Override

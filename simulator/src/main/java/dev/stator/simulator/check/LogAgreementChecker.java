@@ -55,12 +55,10 @@ public final class LogAgreementChecker {
             lastLsn.remove(replica);
             return;
         }
-        boolean ofSnapshot =
-                batch.appliedLsn() == 0
-                        || removesItems(batch)
-                        || refilling.getOrDefault(replica, false);
+        boolean ofSnapshot = batch.appliedLsn() == 0 || refilling.getOrDefault(replica, false);
+
         if (ofSnapshot) {
-            snapshots.copied(batch);
+
             refilling.put(replica, batch.appliedLsn() == 0);
             lastLsn.put(replica, batch.appliedLsn());
             return;
@@ -71,6 +69,13 @@ public final class LogAgreementChecker {
                     NAME, describe(replica) + " applies " + batch.appliedLsn() + " after " + last);
         }
         compare(replica, batch);
+        batch.child()
+                .ifPresent(first -> {
+                    Replica child = new Replica(node, first.groupId());
+                    refilling.remove(child);
+                    lastLsn.put(child, first.appliedLsn());
+                    snapshots.splitOff(batch.groupId(), first);
+                });
     }
 
     private void compare(Replica replica, StoreBatch batch) {
@@ -125,12 +130,6 @@ public final class LogAgreementChecker {
             ledgers.add(table);
         }
         return !ledgers.contains(table);
-    }
-
-    /** Change records that were done with are removed by ranges, too. */
-    private static boolean removesItems(StoreBatch batch) {
-        return batch.rangeDeletes().stream()
-                .anyMatch(removed -> !StoreKey.isRow(removed.range().from()));
     }
 
     private static String describe(Replica replica) {

@@ -1,10 +1,14 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.io.IOException;
@@ -14,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +37,8 @@ final class SnapshotChecker {
     private final Violations violations;
     private final Map<Long, NavigableMap<Long, Effect>> effects = new HashMap<>();
 
-    /** Where the rows of each group lie: what its first snapshot has cleared. */
-    private final Map<Long, List<RangeDelete>> ranges = new HashMap<>();
+    /** Of the groups that were split off. */
+    private final Map<Long, Long> parents = new HashMap<>();
 
     SnapshotChecker(Violations violations) {
         this.violations = violations;
@@ -50,34 +55,48 @@ final class SnapshotChecker {
             rows.add(new Row(write.key(), hash));
         }
         effects.computeIfAbsent(batch.groupId(), _ -> new TreeMap<>())
-                .put(batch.appliedLsn(), new Effect(batch.rangeDeletes(), rows));
+                .put(
+                        batch.appliedLsn(),
+                        new Effect(
+                                batch.rangeDeletes().stream()
+                                        .filter(gone -> StoreKey.isRow(gone.range().from()))
+                                        .toList(),
+                                rows));
     }
 
-    /** A batch of a snapshot goes to a store. */
-    void copied(StoreBatch batch) {
-        if (!batch.rangeDeletes().isEmpty()) {
-            ranges.putIfAbsent(batch.groupId(), batch.rangeDeletes());
+    /** A child begins with the rows of its parent, and those of this batch. */
+    void splitOff(long parent, StoreBatch first) {
+        if (parents.putIfAbsent(first.groupId(), parent) == null) {
+            committed(first);
         }
     }
 
     /** The store has the last batch of a snapshot, and nothing later of that group. */
     void filled(SimulatedNode node, GroupId group) {
         StorePosition position = node.store().appliedPositions().get(group.value());
-        if (position == null || position.appliedLsn() == 0) {
+        Optional<ReplicaDescriptor> origin =
+                node.replicas().stream()
+                        .filter(replica -> replica.group().equals(group))
+                        .map(ReplicaStatus::origin)
+                        .findAny();
+        if (position == null || position.appliedLsn() == 0 || origin.isEmpty()) {
             return; // The replica or the store was given up meanwhile.
         }
+        List<StoreRange> ranges =
+                StoreKey.allOf(
+                        PartitionState.decode(position.state()).splits().narrow(origin.get()));
+        NavigableMap<byte[], Integer> made = rowsAt(group.value(), position.appliedLsn());
+        made.keySet().removeIf(key -> ranges.stream().noneMatch(range -> range.contains(key)));
         NavigableMap<byte[], Integer> found = new TreeMap<>(Arrays::compareUnsigned);
         try {
-            for (RangeDelete part : ranges.getOrDefault(group.value(), List.of())) {
+            for (StoreRange part : ranges) {
                 node.store()
-                        .scan(
-                                part.range(),
-                                (key, value) -> found.put(key, Arrays.hashCode(value)) == null);
+                        .scan(part, (key, value) -> found.put(key, Arrays.hashCode(value)) == null);
             }
         } catch (IOException e) {
             return; // Damage, which the replica will meet.
         }
-        if (!found.equals(rowsAt(group, position.appliedLsn()))) {
+        if (!found.equals(made)) {
             violations.add(
                     NAME,
                     "the snapshot of group %s on %s is not what the log has made up to LSN %d"
@@ -85,10 +104,14 @@ final class SnapshotChecker {
         }
     }
 
-    private NavigableMap<byte[], Integer> rowsAt(GroupId group, long lsn) {
-        NavigableMap<byte[], Integer> rows = new TreeMap<>(Arrays::compareUnsigned);
-        for (Effect effect :
-                effects.getOrDefault(group.value(), new TreeMap<>()).headMap(lsn, true).values()) {
+    private NavigableMap<byte[], Integer> rowsAt(long group, long lsn) {
+        NavigableMap<Long, Effect> log = effects.getOrDefault(group, new TreeMap<>());
+        Long parent = parents.get(group);
+        NavigableMap<byte[], Integer> rows =
+                parent == null
+                        ? new TreeMap<>(Arrays::compareUnsigned)
+                        : rowsAt(parent, log.firstKey());
+        for (Effect effect : log.headMap(lsn, true).values()) {
             for (RangeDelete delete : effect.rangeDeletes()) {
                 StoreRange range = delete.range();
                 rows.subMap(range.from(), range.to()).clear();

@@ -66,6 +66,16 @@ final class AdminProcess {
             return USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
         }
 
+        @Override
+        public void happened(String event) {
+            process.node().simulation().note("auto-admin: " + event);
+        }
+
+        @Override
+        public int partitionsMax() {
+            return process.node().cluster().partitionsMax();
+        }
+
         /** By another thread of the node, and so after a while. */
         @Override
         public void nodesKnown(NodeList nodes) {

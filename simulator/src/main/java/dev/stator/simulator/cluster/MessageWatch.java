@@ -4,6 +4,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
@@ -52,6 +53,11 @@ final class MessageWatch {
                     happened(RareEvent.SNAPSHOT_COMPLETE);
                 }
             }
+            case SnapshotMessage.SnapshotRefused _ -> happened(RareEvent.SNAPSHOT_REFUSED);
+            case SplitMessage.SplitDecided decided ->
+                    happened(decided.lsn() == 0 ? RareEvent.SPLIT_DECLINED : RareEvent.SPLIT_MADE);
+            case Message.PartitionAnswer(var _, PartitionResponse.Moved _) ->
+                    happened(RareEvent.ROUTER_TOLD_OF_SPLIT);
             case Message.PartitionAnswer(var _, PartitionResponse.Indeterminate()) ->
                     happened(RareEvent.OUTCOME_UNKNOWN);
             case Message.PartitionAnswer(var _, PartitionResponse.ConditionFailed _) ->

@@ -7,11 +7,7 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.IndexMessage;
-import dev.stator.core.wire.MembershipMessage;
-import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeList;
-import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
@@ -244,7 +240,7 @@ final class NodeProcess {
     }
 
     private ShardProcess shardOf(GroupId group) {
-        return shards.get((int) Long.remainderUnsigned(group.value(), shards.size()));
+        return shards.get(group.shard(shards.size()));
     }
 
     // ---- Messages
@@ -300,20 +296,10 @@ final class NodeProcess {
     }
 
     private ShardProcess shardFor(Envelope envelope) {
-        return switch (envelope.message()) {
-            case Message.Replication(GroupId group, var _) -> shardOf(group);
-            case Message.PartitionCall call -> shardOf(call.group());
-            case Message.HostReplica host -> shardOf(host.descriptor().group());
-            case Message.DropReplica drop -> shardOf(drop.group());
-            case MembershipMessage membership -> shardOf(membership.group());
-            case SnapshotMessage snapshot -> shardOf(snapshot.group());
-            case IndexMessage.DefineTable define -> shardOf(define.group());
-            case IndexMessage.EndShard end -> shardOf(end.group());
-            case IndexMessage.TakeChanges take -> shardOf(take.group());
-            case IndexMessage.ChangesTaken taken -> shardOf(taken.source());
-            case IndexMessage.ChangesNotTaken notTaken -> shardOf(notTaken.source());
-            default -> shards.get(Math.floorMod(envelope.to().instance(), shards.size()));
-        };
+        GroupId group = envelope.message().addressee();
+        return group != null
+                ? shardOf(group)
+                : shards.get(Math.floorMod(envelope.to().instance(), shards.size()));
     }
 
     // ---- Time, pauses, the end

@@ -1,11 +1,13 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.SnapshotView;
+import dev.stator.core.node.SplitLimits;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
@@ -15,6 +17,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
+import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
@@ -267,13 +270,22 @@ final class ShardProcess implements ShardPort {
     @Override
     public void appendLog(GroupId group, ReplicaRecord record) {
         byte[] written = plant.written(group, ReplicaRecordCodec.encode(record));
+        if (record instanceof ReplicaRecord.Progress(GroupRecord.Appended(var entries))
+                && entries.stream()
+                        .anyMatch(entry ->
+                                entry.kind() == LogEntry.Kind.COMMAND
+                                        && CommandCodec.isSplit(entry.payload()))) {
+            process.node().cluster().writesSplit(process.node());
+        }
         log.appended(group, written);
         watch.written(group, written);
         process.wal().append(index, group, record.isReset(), written);
     }
 
     @Override
-    public void applyToStore(StoreBatch batch) {
+    public void applyToStore(StoreBatch given) {
+        StoreBatch batch = plant.stored(given);
+        batch.child().ifPresent(child -> voided.remove(child.groupId()));
         plant.applied(new GroupId(batch.groupId()), batch.appliedLsn());
         process.node().cluster().observer().applied(process.node(), batch);
         batch.logged().ifPresent(entry -> keep(new GroupId(batch.groupId()), entry));
@@ -427,6 +439,11 @@ final class ShardProcess implements ShardPort {
     @Override
     public IncomingFile newStoreFile(Runnable failed) {
         return new SimulatedFile(process, random, then -> event(_ -> then.run()), failed);
+    }
+
+    @Override
+    public SplitLimits splitLimits() {
+        return process.node().cluster().setup().usual().splits();
     }
 
     @Override

@@ -31,6 +31,7 @@ import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** All machines, and the network between them. */
@@ -85,6 +86,8 @@ public final class SimulatedCluster {
     private final TableNews tableNews = new TableNews();
     private final MessageWatch watch;
     private final NodeList founders;
+    private int partitionsMax;
+    private Consumer<SimulatedNode> onSplit = _ -> {};
     private final SequencedMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
 
     /** Machines that do not belong to the cluster at present. */
@@ -191,6 +194,24 @@ public final class SimulatedCluster {
             throw new IllegalArgumentException("no such node: " + id);
         }
         return node;
+    }
+
+    /** From now on a table and its indexes are split until they have so many partitions. */
+    public void splitUpTo(int partitions) {
+        partitionsMax = partitions;
+    }
+
+    /** Whom to tell of each node that writes the entry of a split into its log. */
+    public void onSplit(Consumer<SimulatedNode> listener) {
+        onSplit = listener;
+    }
+
+    void writesSplit(SimulatedNode node) {
+        onSplit.accept(node);
+    }
+
+    int partitionsMax() {
+        return partitionsMax;
     }
 
     /** The nodes that the cluster began with. */

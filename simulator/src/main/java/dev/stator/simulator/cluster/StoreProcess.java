@@ -190,18 +190,18 @@ final class StoreProcess {
         process.after(
                 NOTICE_NANOS,
                 () -> {
-                    for (Apply apply : applies) {
-                        listener.applied(
-                                apply.shard(),
-                                new GroupId(apply.batch().groupId()),
-                                apply.batch().appliedLsn());
-                    }
+                    applies.forEach(apply -> tellApplied(apply.shard(), apply.batch()));
                 });
         if (process.node().bug() == PlantedBug.CUT_UNFLUSHED_LOG) {
             Map<Long, Long> lsns = new TreeMap<>();
             applies.forEach(apply -> lsns.put(apply.batch().groupId(), apply.batch().appliedLsn()));
             process.after(NOTICE_NANOS, () -> listener.flushed(lsns));
         }
+    }
+
+    private void tellApplied(int shard, StoreBatch batch) {
+        listener.applied(shard, new GroupId(batch.groupId()), batch.appliedLsn());
+        batch.child().ifPresent(child -> tellApplied(shard, child));
     }
 
     /** One is under way at a time; what is asked for meanwhile is done by the next, together. */

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.node.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
 
@@ -21,10 +22,28 @@ public record UsualConditions(
         boolean encoded,
         boolean sharesNews,
         long shardMillis,
-        int snapshotLevel) {
+        int snapshotLevel,
+        SplitLimits splits) {
+    /** Every partition that has requests is hot, and one with a few items is large. */
+    public UsualConditions withSplits(long windowNanos) {
+        return new UsualConditions(
+                machines,
+                network,
+                limits,
+                encoded,
+                sharesNews,
+                shardMillis,
+                FeatureLevel.HIGHEST,
+                new SplitLimits(2_000, 0, windowNanos));
+    }
+
+    public boolean areSplitsFrequent() {
+        return !splits.equals(SplitLimits.DEFAULT);
+    }
+
     public UsualConditions withShardMillis(long millis) {
         return new UsualConditions(
-                machines, network, limits, encoded, sharesNews, millis, snapshotLevel);
+                machines, network, limits, encoded, sharesNews, millis, snapshotLevel, splits);
     }
 
     /** Members that lag are left behind at once, and each row of a snapshot goes by itself. */
@@ -40,6 +59,13 @@ public record UsualConditions(
                         limits.allLogsBytes(),
                         1);
         return new UsualConditions(
-                machines, network, few, encoded, sharesNews, shardMillis, FeatureLevel.HIGHEST);
+                machines,
+                network,
+                few,
+                encoded,
+                sharesNews,
+                shardMillis,
+                FeatureLevel.HIGHEST,
+                splits);
     }
 }

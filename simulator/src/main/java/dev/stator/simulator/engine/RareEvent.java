@@ -97,6 +97,15 @@ public enum RareEvent {
     SNAPSHOT_INTERRUPTED("a node starts with a store that a snapshot has voided"),
     LOG_CUT("a leader has the log cut"),
 
+    // Splits
+    SPLIT_MADE("a partition is split"),
+    SPLIT_DECLINED("a partition declines to split"),
+    SPLIT_STRUCK("a fault comes while a split is under way"),
+    SPLIT_WITH_PREPARED("a split gives its child items that transactions have prepared"),
+    INDEX_SPLIT("a partition of an index is split"),
+    ROUTER_TOLD_OF_SPLIT("a router hears of a split from a replica of the parent"),
+    SNAPSHOT_REFUSED("a snapshot is refused, as parent and child would overlap on a node"),
+
     // Requests
     WRITES_TO_ONE_KEY("a write comes to an item while another write to it is under way"),
     CONDITION_FAILED("a condition does not hold"),

@@ -2,8 +2,11 @@ package dev.stator.simulator.fault;
 
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.NetworkConditions;
+import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
+import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.util.EnumMap;
 import java.util.List;
@@ -20,6 +23,12 @@ public final class Nemesis {
     /** Longer than a lease and a restart. */
     private static final long HELD_MICROS_MAX = 10_000_000;
 
+    /** No partition splits while a member is away: where they are to, other faults are rarer. */
+    private static final int CALMER_WHERE_SPLITTING = 5;
+
+    private static final int SPLIT_STRUCK_ONE_IN = 5;
+    private static final long SPLIT_DOWN_MILLIS_MAX = 4_000;
+
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final SplittableRandom random;
@@ -30,6 +39,7 @@ public final class Nemesis {
     private final Hunt hunt;
     private final Map<Fault, Long> counts = new EnumMap<>(Fault.class);
     private long strikesLeft;
+    private long splitStruckNanos;
     private boolean active;
 
     /** Rises when the network's state is changed, so that an earlier change is not undone twice. */
@@ -59,6 +69,7 @@ public final class Nemesis {
             return;
         }
         active = true;
+        cluster.onSplit(this::aimAtSplit);
         if (swarm.brings(Fault.CLOCK)) {
             cluster.nodes().forEach(machines::changeRateWithinBound);
         }
@@ -87,13 +98,46 @@ public final class Nemesis {
 
     private void planNext() {
         simulation.after(
-                random.nextLong(swarm.everyNanosMax()),
+                random.nextLong(
+                        swarm.everyNanosMax()
+                                * (cluster.setup().usual().areSplitsFrequent()
+                                        ? CALMER_WHERE_SPLITTING
+                                        : 1)),
                 () -> {
                     if (active && strikesLeft > 0) {
                         strikesLeft--;
                         machines.restartThoseDown();
                         strike(swarm.lots().get(random.nextInt(swarm.lots().size())));
                         planNext();
+                    }
+                });
+    }
+
+    /** A split takes a few syncs: faults that come at any time would hardly ever meet one. */
+    private void aimAtSplit(SimulatedNode node) {
+        if (simulation.nowNanos() - splitStruckNanos < swarm.everyNanosMax()
+                || random.nextInt(SPLIT_STRUCK_ONE_IN) != 0) {
+            return;
+        }
+        splitStruckNanos = simulation.nowNanos();
+        NodeConditions usual = swarm.usual().machines();
+        long stepNanos =
+                usual.sync().maxNanos()
+                        + usual.apply().maxNanos()
+                        + swarm.usual().network().latency().maxNanos();
+        simulation.after(
+                random.nextLong(3 * stepNanos),
+                () -> {
+                    if (active && strikesLeft > 0) {
+                        strikesLeft--;
+                        simulation.happened(RareEvent.SPLIT_STRUCK);
+                        Fault kind = swarm.lots().get(random.nextInt(swarm.lots().size()));
+                        if (swarm.brings(Fault.CRASH) && random.nextInt(3) == 0) {
+                            counts.merge(Fault.CRASH, 1L, Long::sum);
+                            machines.kill(node, SPLIT_DOWN_MILLIS_MAX);
+                        } else {
+                            strike(kind);
+                        }
                     }
                 });
     }

@@ -1,6 +1,7 @@
 package dev.stator.simulator.fault;
 
 import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.node.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
 import dev.stator.simulator.cluster.NetworkConditions;
@@ -61,6 +62,9 @@ public record Swarm(
     private static final int SPECIALIZED_ONE_IN = 4;
     private static final int EARLIER_LEVEL_ONE_IN = 8;
     private static final int MANY_SNAPSHOTS_ONE_IN = 6;
+    private static final int SPLITTING_ONE_IN = 3;
+    private static final int SPLIT_WINDOWS = 4;
+    private static final int SPLIT_WINDOW_MILLIS = 300;
     private static final int SMALL_LIMITS_ONE_IN = 3;
     private static final int WIDE_MORE_MAX = 40;
     private static final int SHARD_MILLIS_MIN = 3_000;
@@ -155,7 +159,14 @@ public record Swarm(
                         : FeatureLevel.HIGHEST;
         UsualConditions usual =
                 new UsualConditions(
-                        machines, network, limits, encoded, sharesNews, shardMillis, level);
+                        machines,
+                        network,
+                        limits,
+                        encoded,
+                        sharesNews,
+                        shardMillis,
+                        level,
+                        SplitLimits.DEFAULT);
         return new Swarm(
                 lots,
                 everyNanosMax,
@@ -168,7 +179,16 @@ public record Swarm(
                 moving,
                 rolling,
                 specialized,
-                random.nextInt(MANY_SNAPSHOTS_ONE_IN) == 0 ? usual.withManySnapshots() : usual);
+                varied(usual, random));
+    }
+
+    private static UsualConditions varied(UsualConditions usual, SplittableRandom random) {
+        UsualConditions copying =
+                random.nextInt(MANY_SNAPSHOTS_ONE_IN) == 0 ? usual.withManySnapshots() : usual;
+        return random.nextInt(SPLITTING_ONE_IN) == 0
+                ? copying.withSplits(
+                        (1 + random.nextLong(SPLIT_WINDOWS)) * SPLIT_WINDOW_MILLIS * MILLIS)
+                : copying;
     }
 
     /** Mostly those of the server; else small ones, so that everything takes many messages. */

@@ -77,6 +77,8 @@ final class AnswersUncommitted implements ShardPlant {
                     Command.IndexChanges _,
                     Command.ExpiriesChanged _,
                     Command.TableDefined _,
+                    Command.SplitOff _,
+                    Command.SplitDeclined _,
                     Command.RecordsTrimmed _ ->
                     List.of();
         };

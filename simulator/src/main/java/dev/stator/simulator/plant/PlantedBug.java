@@ -43,7 +43,12 @@ public enum PlantedBug {
     SNAPSHOT_AHEAD_OF_POSITION("a snapshot has rows that are newer than the position it claims"),
     RESUME_ANOTHER_SNAPSHOT("a copy goes on from another snapshot as if that were its own"),
     END_SHARDS_EARLY(
-            "a shard of a stream is said to have ended before entries that its readers have seen");
+            "a shard of a stream is said to have ended before entries that its readers have seen"),
+    APPLY_OUT_OF_RANGE("a parent applies a write to a key that it has split off"),
+    SERVE_FROM_BOTH_HALVES(
+            "a parent goes on serving consistent reads of keys that it has split off"),
+    SKIP_RECORDS_AT_SPLIT("the first records after a split are in no shard that is read for them"),
+    REPEAT_RECORDS_AT_SPLIT("the last records before a split are in the shards after it, too");
 
     private static final int LEASES_TRUSTED = 4;
     private static final long FOR_EVER_NANOS = 3_600_000_000_000L;
@@ -65,12 +70,27 @@ public enum PlantedBug {
 
     /** Whether the mistake shows only in the streams of tables. */
     public boolean needsStreams() {
-        return this == FORGET_LOST_CHANGES || this == FORGET_CHANGES_OF_OTHERS || needsRollOver();
+        return this == FORGET_LOST_CHANGES
+                || this == FORGET_CHANGES_OF_OTHERS
+                || this == SKIP_RECORDS_AT_SPLIT
+                || needsRollOver();
     }
 
     /** Whether the mistake shows only where shards of streams end while clients write. */
     public boolean needsRollOver() {
-        return this == END_SHARDS_EARLY;
+        return this == END_SHARDS_EARLY || this == REPEAT_RECORDS_AT_SPLIT;
+    }
+
+    /** Whether the mistake shows only where partitions are split. */
+    public boolean needsSplits() {
+        return switch (this) {
+            case APPLY_OUT_OF_RANGE,
+                    SERVE_FROM_BOTH_HALVES,
+                    SKIP_RECORDS_AT_SPLIT,
+                    REPEAT_RECORDS_AT_SPLIT ->
+                    true;
+            default -> false;
+        };
     }
 
     /** Whether the mistake shows only where snapshots are sent while clients write. */
@@ -108,6 +128,10 @@ public enum PlantedBug {
             case COUNT_FORMER_MEMBERS -> new CountsFormerMembers(gate);
             case RESUME_ANOTHER_SNAPSHOT -> new ResumesAnotherSnapshot();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
+            case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();
+            case SERVE_FROM_BOTH_HALVES -> new WrongSplits.ServesFromBoth();
+            case SKIP_RECORDS_AT_SPLIT -> new WrongSplits.Misplaced(WrongSplits.ENTRIES);
+            case REPEAT_RECORDS_AT_SPLIT -> new WrongSplits.Misplaced(-WrongSplits.ENTRIES);
             default -> ShardPlant.NOTHING;
         };
     }

@@ -1,5 +1,6 @@
 package dev.stator.simulator.plant;
 
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
 import dev.stator.replication.GroupId;
 import java.util.Optional;
@@ -38,6 +39,11 @@ public interface ShardPlant {
 
     /** An entry is committed, and goes to the store. */
     default void applied(GroupId group, long lsn) {}
+
+    /** A batch goes to the store; what goes in its place. */
+    default StoreBatch stored(StoreBatch batch) {
+        return batch;
+    }
 
     /** An item is to be read; what is read in its place, or null to read the store. */
     default @Nullable Supplier<byte @Nullable []> reading(byte[] storeKey) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.node.SplitLimits;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
 import dev.stator.core.operations.api.PutItemRequest;
@@ -123,7 +124,8 @@ class SnapshotCopyTest {
                     true,
                     false,
                     AutoAdmin.StreamPeriods.DEFAULT.shardMillis(),
-                    level);
+                    level,
+                    SplitLimits.DEFAULT);
         }
 
         private Stream<ReplicaStatus> replica(SimulatedNode node) {

@@ -15,8 +15,8 @@ import java.util.SequencedMap;
  * overwrites need not be written, and is forgotten here.
  *
  * <p>Relies on what holds for a store: a key belongs to one group at a time, and changes hands only
- * by batches that remove ranges. What came before such a batch is not merged with what comes after
- * it.
+ * by batches that remove ranges or split. What came before such a batch is not merged with what
+ * comes after it.
  *
  * <p>Single owner.
  */
@@ -46,10 +46,13 @@ public final class PendingBatches {
 
     /** The next batch, after all that were added before. */
     public void add(StoreBatch batch) {
-        if (batch.removesPosition() || !batch.rangeDeletes().isEmpty()) {
+        if (batch.removesPosition()
+                || !batch.rangeDeletes().isEmpty()
+                || batch.child().isPresent()) {
             endMerging();
             merged.add(batch);
             sizeBytes += StoreWrite.sizeBytes(batch.writes());
+            batch.child().ifPresent(this::add);
             return;
         }
         Merging group = merging.computeIfAbsent(batch.groupId(), _ -> new Merging(batch));

@@ -7,9 +7,11 @@ import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.EventLines;
 import dev.stator.tools.report.GroupTable;
 import dev.stator.tools.report.NodeTable;
+import dev.stator.tools.report.PartitionTable;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,13 +37,17 @@ final class AdminCommand {
                         .mixinStandardHelpOptions(true)
                         .addSubcommand("nodes", new Nodes().commandLine())
                         .addSubcommand("groups", new Groups().commandLine())
+                        .addSubcommand("tables", new Tables().commandLine())
+                        .addSubcommand("partitions", new Partitions().commandLine())
                         .addSubcommand("events", new Events().commandLine())
                         .addSubcommand("drain", new Drain("drain", true).commandLine())
                         .addSubcommand("undrain", new Drain("undrain", false).commandLine())
                         .addSubcommand("replace", new Replace().commandLine())
                         .addSubcommand("remove", new Remove().commandLine());
         spec.usageMessage()
-                .header("Shows the nodes and groups of a cluster, and changes its nodes.", "")
+                .header(
+                        "Shows the nodes, groups and partitions of a cluster, and changes its nodes.",
+                        "")
                 .synopsisSubcommandLabel("COMMAND")
                 .footer(
                         "",
@@ -95,16 +101,25 @@ final class AdminCommand {
             try (ClientLoop loop = new ClientLoop(server.authorities());
                     WaitingClient client =
                             new WaitingClient(loop, server.endpoint(), server.credentials())) {
-                WaitingClient.Response response =
-                        client.call(OPERATIONS + operation(), body().getBytes(UTF_8));
-                if (!response.isSuccess()) {
-                    throw new IOException(response.errorType() + ": " + response.message());
-                }
-                String text = new String(response.body(), UTF_8);
-                boolean asJson = json.getValue();
-                out.println(asJson ? text : forPeople(text));
+                out.println(answer(client, json.getValue()));
             }
             return ToolsCommand.OK;
+        }
+
+        String answer(WaitingClient client, boolean asJson)
+                throws IOException, InterruptedException {
+            String text = ask(client, body());
+            return asJson ? text : forPeople(text);
+        }
+
+        final String ask(WaitingClient client, String body)
+                throws IOException, InterruptedException {
+            WaitingClient.Response response =
+                    client.call(OPERATIONS + operation(), body.getBytes(UTF_8));
+            if (!response.isSuccess()) {
+                throw new IOException(response.errorType() + ": " + response.message());
+            }
+            return new String(response.body(), UTF_8);
         }
 
         /** The answer as a table. */
@@ -143,6 +158,72 @@ final class AdminCommand {
         @Override
         String forPeople(String answer) {
             return GroupTable.header() + System.lineSeparator() + GroupTable.of(answer);
+        }
+    }
+
+    /** One that reads all pages of partitions. */
+    private abstract class PartitionQuestion extends Question {
+        PartitionQuestion(String name, String header) {
+            super(name, header);
+        }
+
+        @Override
+        String operation() {
+            return "ListPartitions";
+        }
+
+        @Override
+        String body() {
+            return "{}";
+        }
+
+        final PartitionTable all(WaitingClient client) throws IOException, InterruptedException {
+            PartitionTable all = new PartitionTable();
+            Optional<String> last = all.add(ask(client, body()));
+            while (last.isPresent()) {
+                last = all.add(ask(client, "{\"StartAfter\":%s}".formatted(quoted(last.get()))));
+            }
+            return all;
+        }
+    }
+
+    private final class Tables extends PartitionQuestion {
+        Tables() {
+            super("tables", "Lists tables and global indexes: partitions, sizes and requests.");
+        }
+
+        @Override
+        String answer(WaitingClient client, boolean asJson)
+                throws IOException, InterruptedException {
+            return all(client).tables(asJson);
+        }
+    }
+
+    private final class Partitions extends PartitionQuestion {
+        private final PositionalParamSpec table =
+                PositionalParamSpec.builder()
+                        .type(String.class)
+                        .arity("0..1")
+                        .paramLabel("TABLE")
+                        .description("Only those of this table and its indexes.")
+                        .build();
+
+        Partitions() {
+            super(
+                    "partitions",
+                    "Lists partitions: ranges, sizes, requests, and splits with their reasons.");
+            spec().addPositional(table);
+        }
+
+        @Override
+        String answer(WaitingClient client, boolean asJson)
+                throws IOException, InterruptedException {
+            PartitionTable all = all(client);
+            String name = table.getValue();
+            if (name != null && !all.keepOnly(name)) {
+                throw new IOException("there is no table '" + name + "'");
+            }
+            return all.partitions(asJson);
         }
     }
 

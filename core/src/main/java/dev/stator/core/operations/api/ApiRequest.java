@@ -33,6 +33,7 @@ public sealed interface ApiRequest
                 ListStreamsRequest,
                 ListNodesRequest,
                 ListGroupsRequest,
+                ListPartitionsRequest,
                 ListEventsRequest,
                 DrainNodeRequest,
                 RemoveNodeRequest,

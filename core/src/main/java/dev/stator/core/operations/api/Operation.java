@@ -43,6 +43,7 @@ public enum Operation {
 
     LIST_NODES("ListNodes"),
     LIST_GROUPS("ListGroups"),
+    LIST_PARTITIONS("ListPartitions"),
     LIST_EVENTS("ListEvents"),
     DRAIN_NODE("DrainNode"),
     REMOVE_NODE("RemoveNode"),
@@ -122,7 +123,13 @@ public enum Operation {
     /** Whether it is for operators of the cluster only, and unknown to the service. */
     public boolean isForOperators() {
         return switch (this) {
-            case LIST_NODES, LIST_GROUPS, LIST_EVENTS, DRAIN_NODE, REMOVE_NODE, REPLACE_NODE ->
+            case LIST_NODES,
+                    LIST_GROUPS,
+                    LIST_PARTITIONS,
+                    LIST_EVENTS,
+                    DRAIN_NODE,
+                    REMOVE_NODE,
+                    REPLACE_NODE ->
                     true;
             default -> false;
         };

@@ -4,7 +4,9 @@ import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.GroupsResponse;
 import dev.stator.core.operations.api.ListGroupsRequest;
+import dev.stator.core.operations.api.ListPartitionsRequest;
 import dev.stator.core.operations.api.NodesResponse;
+import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.operations.api.RemoveNodeRequest;
 import dev.stator.core.operations.api.ReplaceNodeRequest;
 import dev.stator.core.operations.context.ControlPlane;
@@ -35,6 +37,19 @@ public final class NodeOperations {
                                                 more
                                                         ? OptionalLong.of(groups.getLast().group())
                                                         : OptionalLong.empty()));
+                        case AdminResponse.Failed(var error) -> context.fail(error);
+                        default -> ControlPlane.unexpected(context, response);
+                    }
+                });
+    }
+
+    public static void list(ListPartitionsRequest request, OperationContext context) {
+        context.callAdmin(
+                new AdminRequest.ListPartitions(request.after()),
+                response -> {
+                    switch (response) {
+                        case AdminResponse.Partitions(var partitions, boolean more) ->
+                                context.answer(new PartitionsResponse(partitions, more));
                         case AdminResponse.Failed(var error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }

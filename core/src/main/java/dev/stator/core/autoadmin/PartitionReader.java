@@ -1,0 +1,69 @@
+package dev.stator.core.autoadmin;
+
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.PartitionReport;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Tells operators of the ranges, sizes, heat and splits of partitions. */
+final class PartitionReader {
+    static final int PAGE_PARTITIONS = 1_000;
+
+    private final Tenure tenure;
+    private final List<PartitionReport> page = new ArrayList<>();
+
+    /** The group behind which the page begins; zero once it was passed. */
+    private long after;
+
+    PartitionReader(Tenure tenure) {
+        this.tenure = tenure;
+    }
+
+    AdminResponse list(long afterGroup) {
+        after = afterGroup;
+        for (TableRecord record : tenure.records().all()) {
+            add(record, "", record.table().partitions());
+            for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
+                add(record, index.name(), index.placement().partitions());
+            }
+        }
+        if (after != 0) {
+            return new AdminResponse.Failed(
+                    new ApiError.Validation(
+                            "StartAfter names no group of a table: list the partitions anew"));
+        }
+        boolean more = page.size() > PAGE_PARTITIONS;
+        return new AdminResponse.Partitions(more ? page.subList(0, PAGE_PARTITIONS) : page, more);
+    }
+
+    private void add(TableRecord record, String index, List<PartitionDescriptor> partitions) {
+        for (PartitionDescriptor partition : partitions) {
+            if (after != 0) {
+                after = partition.groupId() == after ? 0 : after;
+            } else if (page.size() <= PAGE_PARTITIONS) {
+                page.add(report(record, index, partition));
+            }
+        }
+    }
+
+    private PartitionReport report(
+            TableRecord record, String index, PartitionDescriptor partition) {
+        GroupId group = new GroupId(partition.groupId());
+        String obstacle = tenure.splitting().obstacle(group);
+        return new PartitionReport(
+                new PartitionReport.Owner(record.table().accountId(), record.table().name(), index),
+                partition.range(),
+                tenure.routes().find(group).map(route -> tenure.name(route.leader())).orElse(""),
+                tenure.descriptions().sum(List.of(partition)),
+                tenure.splitting().findings().of(group),
+                record.splits().stream()
+                        .filter(split -> split.parent().equals(group))
+                        .findAny()
+                        .map(split -> "under way, for " + split.reason())
+                        .orElse(obstacle.isEmpty() ? "" : "put off: " + obstacle));
+    }
+}

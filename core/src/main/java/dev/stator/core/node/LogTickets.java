@@ -1,0 +1,77 @@
+package dev.stator.core.node;
+
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.wire.Envelope;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
+
+/** The records of a shard on their way to the WAL, and what follows when each is durable. */
+final class LogTickets {
+    private final ShardPort port;
+    private final Intake intake;
+    private final ArrayDeque<Ticket> tickets = new ArrayDeque<>();
+    private long synced;
+
+    /**
+     * @param replica that the record belongs to; null for a tombstone
+     */
+    private record Ticket(
+            @Nullable HostedReplica replica,
+            @Nullable Runnable then,
+            @Nullable Envelope answer,
+            long bytes) {}
+
+    LogTickets(ShardPort port, Intake intake) {
+        this.port = port;
+        this.intake = intake;
+    }
+
+    void append(HostedReplica replica, ReplicaRecord record, long nowNanos) {
+        tickets.add(new Ticket(replica, null, null, intake.appended(record, nowNanos)));
+        port.appendLog(replica.id(), record);
+    }
+
+    void append(ReplicaRecord.Dropped tombstone, @Nullable Runnable then, long nowNanos) {
+        tickets.add(new Ticket(null, then, null, intake.appended(tombstone, nowNanos)));
+        port.appendLog(tombstone.descriptor().group(), tombstone);
+    }
+
+    /** Sends the answer once all that was written so far is durable. */
+    void answerWhenDurable(Envelope answer) {
+        Ticket last = tickets.pollLast();
+        if (last == null) {
+            port.send(answer);
+        } else if (last.answer() == null) {
+            tickets.add(new Ticket(last.replica(), last.then(), answer, last.bytes()));
+        } else {
+            tickets.add(last); // The caller repeats its request; by then the record is durable.
+        }
+    }
+
+    /**
+     * The first so many records are durable.
+     *
+     * @return the replicas that have some among the new ones
+     */
+    SequencedSet<HostedReplica> onSynced(long records) {
+        SequencedSet<HostedReplica> touched = new LinkedHashSet<>();
+        while (synced < records) {
+            synced++;
+            Ticket ticket = tickets.remove();
+            intake.synced(ticket.bytes());
+            if (ticket.replica() != null) {
+                ticket.replica().onRecordPersisted();
+                touched.add(ticket.replica());
+            }
+            if (ticket.then() != null) {
+                ticket.then().run();
+            }
+            if (ticket.answer() != null) {
+                port.send(ticket.answer());
+            }
+        }
+        return touched;
+    }
+}

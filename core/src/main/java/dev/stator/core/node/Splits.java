@@ -1,0 +1,165 @@
+package dev.stator.core.node;
+
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.LogEntry;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Applies the splits that a shard's replicas find committed, and brings the children into being.
+ *
+ * <pre>
+ *  the entry is committed ──► the child has a replica ──► that is in the WAL ──► one batch for both
+ *  (the parent takes no      (it votes, and has no                              positions ──► the store
+ *   later entry yet)          items)                                            has it: the child is whole
+ * </pre>
+ *
+ * A child begins as a member without items, whether its parent makes it here or another member asks
+ * for it first; so what it has promised meanwhile stands. The split is to it a snapshot that needs
+ * no copy. A crash before the store is flushed leaves it without items again, and the parent
+ * applies the entry once more. Where the parent never applies it, the child gets a snapshot from
+ * its leader.
+ */
+final class Splits {
+    private final StorageShard shard;
+
+    /** Committed entries that are not applied yet; the first one is a split. */
+    private final Map<HostedReplica, Deque<LogEntry>> held = new LinkedHashMap<>();
+
+    /** Children whose first batch is on its way to the store. Never iterated. */
+    private final Map<HostedReplica, StoreBatch> filling = new HashMap<>();
+
+    Splits(StorageShard shard) {
+        this.shard = shard;
+    }
+
+    /** Whether the committed entry is applied later, from here. */
+    boolean holdsBack(HostedReplica parent, LogEntry entry) {
+        boolean holds = isSplit(entry) || (!held.isEmpty() && held.containsKey(parent));
+        if (holds) {
+            held.computeIfAbsent(parent, _ -> new ArrayDeque<>()).add(entry);
+        }
+        return holds;
+    }
+
+    private static boolean isSplit(LogEntry entry) {
+        return entry.kind() == LogEntry.Kind.COMMAND && CommandCodec.isSplit(entry.payload());
+    }
+
+    /** To be called between events. */
+    void advance() {
+        if (!held.isEmpty()) {
+            List.copyOf(held.keySet()).forEach(this::advance);
+        }
+    }
+
+    private void advance(HostedReplica parent) {
+        Deque<LogEntry> entries = held.getOrDefault(parent, new ArrayDeque<>());
+        while (!entries.isEmpty()) {
+            LogEntry entry = entries.element();
+            Optional<Command.SplitOff> split = splitIn(entry);
+            if (split.isEmpty()) {
+                parent.apply(entry, UnaryOperator.identity());
+            } else if (!split(parent, entry, split.get())) {
+                return;
+            }
+            entries.remove();
+        }
+        held.remove(parent);
+    }
+
+    private static Optional<Command.SplitOff> splitIn(LogEntry entry) {
+        try {
+            return isSplit(entry)
+                    ? Optional.of((Command.SplitOff) CommandCodec.decode(entry.payload()))
+                    : Optional.empty();
+        } catch (MalformedEncodingException e) {
+            return Optional.empty(); // The replica finds that it cannot apply it.
+        }
+    }
+
+    /** Returns false while the WAL lacks the child: a start would not know whose its items are. */
+    private boolean split(HostedReplica parent, LogEntry entry, Command.SplitOff split) {
+        ReplicaDescriptor origin = parent.descriptor();
+        ReplicaDescriptor descriptor =
+                new ReplicaDescriptor(
+                        split.child(),
+                        origin.tableId(),
+                        split.range(),
+                        split.members(),
+                        origin.localSchema());
+        shard.hostChild(descriptor, entry.lsn());
+        HostedReplica child =
+                shard.member(split.child())
+                        .filter(found ->
+                                !found.stopped() && found.group().isMadeWholeBy(entry.lsn()))
+                        .orElse(null);
+        if (child == null) {
+            List<RangeDelete> gone =
+                    StoreKey.sharedOf(descriptor).stream().map(RangeDelete::new).toList();
+            parent.apply(entry, batch -> batch.withoutChild(gone));
+        } else if (child.isLogged()) {
+            Invariants.check(!child.hasItems(), "a child has items while its parent has them");
+            parent.apply(
+                    entry,
+                    batch -> {
+                        filling.put(child, batch.child().orElseThrow());
+                        return batch;
+                    });
+        } else {
+            return false;
+        }
+        shard.reports().wasSplit(parent);
+        shard.port().flushStore(() -> {});
+        return true;
+    }
+
+    boolean fills(HostedReplica child) {
+        return filling.containsKey(child);
+    }
+
+    /** The store has applied a group's log up to the LSN; returns whether that made it whole. */
+    boolean onApplied(HostedReplica child, long lsn) {
+        StoreBatch first = filling.isEmpty() ? null : filling.get(child);
+        if (first == null || first.appliedLsn() != lsn) {
+            return false;
+        }
+        filling.remove(child);
+        return child.install(lsn, first.state());
+    }
+
+    /**
+     * Whether the child of a replica's last split may be in one store only, while the log still has
+     * the split. Then the parent sends no snapshot: its receiver would count as a second store of
+     * keys that it lacks, and the log that has them would be cut.
+     */
+    boolean awaitsSecondStore(HostedReplica parent) {
+        return parent.partition()
+                .splits()
+                .last()
+                .filter(last -> parent.group().baseLsn() < last.lsn())
+                .flatMap(last ->
+                        shard.member(last.child())
+                                .filter(child -> child.group().baseLsn() <= last.lsn()))
+                .isPresent();
+    }
+
+    /** The replica gives its items up, or stops. */
+    void forget(HostedReplica replica) {
+        held.remove(replica);
+        filling.remove(replica);
+    }
+}

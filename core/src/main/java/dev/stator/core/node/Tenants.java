@@ -1,0 +1,137 @@
+package dev.stator.core.node;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Which replica of a shard has which keys of the store.
+ *
+ * <p>A node may have a replica of a child while that of its parent has not come to the split, or
+ * never will: it gets a snapshot, or goes. So the ranges that replicas began with overlap. The keys
+ * that they hold never do:
+ *
+ * <ul>
+ *   <li>A replica takes no snapshot while another one holds its first key.
+ *   <li>It takes none from before a split whose child has a replica here.
+ *   <li>It deletes what it began with, less what others hold or will delete themselves.
+ * </ul>
+ *
+ * A replica that is dropped counts until its tombstone is durable.
+ */
+final class Tenants {
+    private final StorageShard shard;
+
+    /** By the first keys of the replicas. The outer map is never iterated. */
+    private final Map<Long, NavigableMap<PlacementKey, HostedReplica>> tables = new HashMap<>();
+
+    Tenants(StorageShard shard) {
+        this.shard = shard;
+    }
+
+    void add(HostedReplica replica) {
+        ReplicaDescriptor origin = replica.descriptor();
+        tables.computeIfAbsent(origin.tableId(), _ -> new TreeMap<>())
+                .put(origin.range().from(), replica);
+    }
+
+    /** Takes a replica that was dropped out of the store. */
+    void remove(HostedReplica replica) {
+        ReplicaDescriptor origin = replica.descriptor();
+        NavigableMap<PlacementKey, HostedReplica> table = of(origin);
+        table.remove(origin.range().from(), replica);
+        if (table.isEmpty()) {
+            tables.remove(origin.tableId());
+        }
+        remove(origin);
+    }
+
+    /** Takes what a former replica has left out of the store. */
+    void remove(ReplicaDescriptor origin) {
+        List<RangeDelete> gone = vacate(origin).stream().map(RangeDelete::new).toList();
+        shard.port().applyToStore(StoreBatch.removing(origin.group().value(), gone));
+    }
+
+    private NavigableMap<PlacementKey, HostedReplica> of(ReplicaDescriptor origin) {
+        return tables.getOrDefault(origin.tableId(), new TreeMap<>());
+    }
+
+    /** Whether no other replica holds the first key of this one, nor is about to give it. */
+    boolean isFree(HostedReplica replica) {
+        return !shard.splits().fills(replica) && !awaitsSplit(replica.descriptor());
+    }
+
+    /**
+     * Whether a replica here holds the first key of a child, and so has yet to come to its split.
+     */
+    boolean awaitsSplit(ReplicaDescriptor child) {
+        PlacementKey from = child.range().from();
+        return of(child).headMap(from, false).values().stream()
+                .anyMatch(other -> holds(other, from));
+    }
+
+    private boolean holds(HostedReplica replica, PlacementKey key) {
+        return (replica.hasItems() || shard.splits().fills(replica))
+                && replica.partition().descriptor().range().contains(key);
+    }
+
+    /** Whether a replica may take a snapshot of the partition in this state. */
+    boolean admits(HostedReplica replica, byte[] state) {
+        KeyRange range = replica.descriptorAt(state).range();
+        PlacementKey next = of(replica.descriptor()).higherKey(range.from());
+        return isFree(replica) && (next == null || !range.contains(next));
+    }
+
+    /**
+     * The ranges of the store that a replica is about to delete, in their order. Parts of snapshots
+     * that others have there are given up.
+     */
+    List<StoreRange> vacate(ReplicaDescriptor origin) {
+        shard.snapshots().receiver().giveUpOrphans(origin);
+        if (awaitsSplit(origin)) {
+            return List.of(StoreKey.rowsOf(origin.group()));
+        }
+        KeyRange range = origin.range();
+        for (HostedReplica before : of(origin).headMap(range.from(), false).values()) {
+            if (!before.hasItems()) {
+                shard.snapshots().receiver().giveUpPart(before, range.from());
+            }
+        }
+        PlacementKey free = range.from();
+        List<StoreRange> ranges = new ArrayList<>();
+        for (HostedReplica after : of(origin).tailMap(range.from(), false).values()) {
+            KeyRange taken = after.descriptor().range();
+            if (free == null || !range.contains(taken.from())) {
+                break;
+            }
+            if (taken.from().compareTo(free) >= 0) {
+                add(origin, new KeyRange(free, taken.from()), ranges);
+                free = taken.to();
+            }
+        }
+        if (free != null && range.contains(free)) {
+            add(origin, new KeyRange(free, range.to()), ranges);
+        }
+        ranges.add(StoreKey.rowsOf(origin.group()));
+        ranges.sort(Comparator.comparing(StoreRange::from, Arrays::compareUnsigned));
+        return ranges;
+    }
+
+    private static void add(ReplicaDescriptor origin, KeyRange keys, List<StoreRange> ranges) {
+        if (!keys.isEmpty()) {
+            ranges.addAll(StoreKey.sharedOf(origin.withRange(keys)));
+        }
+    }
+}

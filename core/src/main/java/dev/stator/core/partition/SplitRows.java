@@ -1,0 +1,77 @@
+package dev.stator.core.partition;
+
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.PartitionState.Records;
+import dev.stator.core.format.SealedRow;
+import dev.stator.core.format.SplitHistory;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** What a split does to the rows of parent and child. Their items stay where they are. */
+final class SplitRows {
+    private SplitRows() {}
+
+    static List<StoreWrite> ofParent(Command.SplitOff split, ReplicaDescriptor parent) {
+        Invariants.check(
+                parent.range().from().compareTo(split.range().from()) < 0
+                        && Objects.equals(parent.range().to(), split.range().to()),
+                "a child is the upper part of its parent",
+                split.range(),
+                parent.range());
+        List<StoreWrite> rows = catalog(split, parent.group());
+        for (Command.Prepared prepared : split.prepared()) {
+            rows.add(new StoreWrite.Delete(StoreKey.prepared(parent.group(), prepared.key())));
+        }
+        return rows;
+    }
+
+    /**
+     * The child's log begins above the entry, in no ballot. It has no change records, and looks
+     * through its items for the times at which they expire.
+     */
+    static StoreBatch firstBatch(Command.SplitOff split, long lsn, PartitionState parent) {
+        GroupId child = split.child();
+        List<StoreWrite> rows = catalog(split, child);
+        split.positions()
+                .forEach((source, position) ->
+                        rows.add(
+                                new StoreWrite.Put(
+                                        StoreKey.position(child, source), SealedRow.of(position))));
+        for (Command.Prepared prepared : split.prepared()) {
+            rows.add(
+                    new StoreWrite.Put(
+                            StoreKey.prepared(child, prepared.key()),
+                            SealedRow.of(CommandCodec.encode(prepared))));
+        }
+        PartitionState state =
+                new PartitionState(
+                        Ballot.NONE,
+                        parent.maxDeleteMicros(),
+                        rows.isEmpty() ? Records.NONE : Records.NONE.withOwnRows(),
+                        Optional.of(
+                                new Configuration(lsn, Ballot.NONE, split.members(), List.of())),
+                        SplitHistory.NONE);
+        return new StoreBatch(child.value(), lsn, state.encode(), rows, List.of());
+    }
+
+    private static List<StoreWrite> catalog(Command.SplitOff split, GroupId group) {
+        List<StoreWrite> rows = new ArrayList<>();
+        split.catalog()
+                .map(catalog ->
+                        SealedRow.of(CommandCodec.encode(new Command.TableDefined(catalog))))
+                .ifPresent(row -> rows.add(new StoreWrite.Put(StoreKey.catalog(group), row)));
+        return rows;
+    }
+}

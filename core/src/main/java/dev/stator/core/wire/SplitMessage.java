@@ -1,0 +1,92 @@
+package dev.stator.core.wire;
+
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.InitialPartitions;
+import dev.stator.model.table.TableDefinition;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/** What is said so that a partition becomes two. */
+public sealed interface SplitMessage extends Message {
+    /** The longest key at which a partition is split: its state in the store holds two of them. */
+    int KEY_BYTES_MAX = 512;
+
+    /** What follows for a partition from its requests, or from its size. */
+    enum Verdict {
+        /** It is not hot, or not for long enough. */
+        CALM,
+        /** It is hot, and both parts would get requests. */
+        SPLIT_FOR_HEAT,
+        /** Nearly all requests are for one key, or one item collection that cannot be split. */
+        HOT_KEY,
+        /** The requests move along the keys: one part would get all of them. */
+        SEQUENTIAL,
+        SPLIT_FOR_SIZE
+    }
+
+    /**
+     * What one replica has served lately, and what follows from that.
+     *
+     * @param key where to split, if the verdict says so
+     */
+    record Finding(
+            GroupId group,
+            long readsPerSecond,
+            long writesPerSecond,
+            Verdict verdict,
+            Optional<PlacementKey> key) {
+        /** A write counts for so many reads, as in what a partition of the service serves. */
+        public static final int WRITE_WEIGHT =
+                InitialPartitions.READ_UNITS_EACH / InitialPartitions.WRITE_UNITS_EACH;
+
+        /** In reads a second. */
+        public long load() {
+            return readsPerSecond + WRITE_WEIGHT * writesPerSecond;
+        }
+    }
+
+    /** A storage node tells every auto-admin of its hottest and largest partitions. */
+    record FindingsTold(List<Finding> findings) implements SplitMessage {
+        public FindingsTold {
+            findings = List.copyOf(findings);
+        }
+    }
+
+    /**
+     * Auto-admin asks the leader of a partition to split it. It is repeated until it is answered.
+     *
+     * @param key the first one of the child
+     * @param first the member that is to lead the child
+     * @param table empty for a partition of an index
+     */
+    record SplitPartition(
+            GroupId group, GroupId child, PlacementKey key, NodeId first, Optional<TableView> table)
+            implements SplitMessage {}
+
+    /**
+     * What auto-admin goes by.
+     *
+     * @param version of the table's record
+     * @param shard the open one that the record has of the partition
+     */
+    record TableView(long version, TableDefinition definition, Optional<StreamBounds> shard) {}
+
+    /**
+     * The partition's log says what has become of a split.
+     *
+     * @param lsn of the entry that made it; zero where it was declined
+     * @param obstacle why it was declined, for people; empty where this leader does not know
+     */
+    record SplitDecided(GroupId group, GroupId child, long lsn, String obstacle)
+            implements SplitMessage {}
+
+    /**
+     * A member of a group that was split off asks another first member for its replica, which votes
+     * at once and gets its items later. Repeating it changes nothing.
+     *
+     * @param lsn of the split
+     */
+    record HostChild(ReplicaDescriptor descriptor, long lsn) implements SplitMessage {}
+}

@@ -1,0 +1,197 @@
+package dev.stator.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.SplitHistory;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SnapshotCursor;
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.LogEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A follower, whose parent and child come to a split in every order. */
+class SplitsTest extends ShardFixture {
+    private static final Ballot LED = new Ballot(3, B);
+    private static final GroupId CHILD = new GroupId(23);
+    private static final KeyRange UPPER = KeyRange.segment(1, 2);
+    private static final ReplicaDescriptor PARENT = replica(B, A, C);
+    private static final ReplicaDescriptor SPLIT_OFF =
+            new ReplicaDescriptor(CHILD, 1, UPPER, PARENT.members());
+    private static final long SPLIT_LSN = 2;
+    private static final byte[] UPPER_KEY = StoreKey.of(1, UPPER.from());
+    private static final byte[] LOWER_KEY = StoreKey.of(1, PlacementKey.FIRST);
+
+    @BeforeEach
+    void host() {
+        effects.featureLevel = FeatureLevel.HIGHEST;
+        shard.start(Map.of(), 0);
+        shard.host(PARENT);
+        sync();
+    }
+
+    private void sync() {
+        shard.flush(0);
+        shard.onLogSynced(effects.records, 0);
+        shard.flush(0);
+    }
+
+    private void commitSplit() {
+        Command split =
+                new Command.SplitOff(
+                        CHILD,
+                        UPPER,
+                        PARENT.members(),
+                        Optional.empty(),
+                        new TreeMap<>(),
+                        List.of());
+        List<LogEntry> entries =
+                List.of(
+                        new LogEntry(1, LED, LogEntry.Kind.BALLOT_START, new byte[0]),
+                        new LogEntry(
+                                SPLIT_LSN, LED, LogEntry.Kind.COMMAND, CommandCodec.encode(split)),
+                        new LogEntry(
+                                3,
+                                LED,
+                                LogEntry.Kind.COMMAND,
+                                CommandCodec.encode(new Command.Changes(List.of()))));
+        deliver(
+                B,
+                new Message.Replication(
+                        GROUP, new GroupMessage.Accept(LED, 0, Ballot.NONE, entries, 3, 0, 1)));
+        shard.flush(0);
+    }
+
+    private ReplicaStatus child() {
+        return shard.status(0).stream()
+                .filter(status -> status.group().equals(CHILD))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private boolean deleted(byte[] key) {
+        return effects.batches.stream()
+                .flatMap(batch -> batch.rangeDeletes().stream())
+                .anyMatch(gone -> gone.range().contains(key));
+    }
+
+    private List<Message> takeSent() {
+        List<Message> sent = effects.sent.stream().map(Envelope::message).toList();
+        effects.sent.clear();
+        return sent;
+    }
+
+    private void beginSnapshot(GroupId group, long id, SplitHistory splits) {
+        byte[] state =
+                new PartitionState(LED, 0, PartitionState.Records.NONE, Optional.empty(), splits)
+                        .encode();
+        deliver(B, new SnapshotMessage.SnapshotOffer(group, id, 9));
+        deliver(
+                B,
+                new SnapshotMessage.SnapshotChunk(group, id, 0, 9, state, List.of(), false)
+                        .spanning(SnapshotCursor.START, new byte[] {0}, List.of()));
+    }
+
+    @Test
+    void theStoreGetsTheSplitOnlyOnceTheLogHasTheChildAndThenBothPositionsAtOnce() {
+        commitSplit();
+        assertThat(effects.batches).extracting(StoreBatch::appliedLsn).containsExactly(1L);
+        sync();
+        assertThat(effects.batches).extracting(StoreBatch::appliedLsn).containsExactly(1L, 2L, 3L);
+        assertThat(effects.batches.get(1).child().map(StoreBatch::groupId)).contains(CHILD.value());
+        assertThat(child().whole()).isFalse();
+        shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
+        assertThat(child().whole()).isTrue();
+        assertThat(deleted(UPPER_KEY)).isFalse();
+    }
+
+    @Test
+    void aPromiseThatTheChildMadeBeforeTheSplitStands() {
+        deliver(C, new SplitMessage.HostChild(SPLIT_OFF, SPLIT_LSN));
+        deliver(
+                C,
+                new Message.Replication(
+                        CHILD, new GroupMessage.Prepare(new Ballot(5, C), SPLIT_LSN)));
+        commitSplit();
+        sync();
+        shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
+        takeSent();
+        deliver(B, new Message.Replication(CHILD, new GroupMessage.Prepare(LED, SPLIT_LSN)));
+        assertThat(takeSentTo(B))
+                .containsExactly(new GroupMessage.Refusal(LED, new Ballot(5, C), false));
+    }
+
+    @Test
+    void theParentTellsWhereAKeyHasGone() {
+        commitSplit();
+        sync();
+        takeSent();
+        deliver(
+                B,
+                new Message.PartitionCall(
+                        1, GROUP, new PartitionRequest.Get(UPPER.from(), false, Optional.empty())));
+        assertThat(takeSent())
+                .containsExactly(
+                        new Message.PartitionAnswer(1, new PartitionResponse.Moved(CHILD, UPPER)));
+    }
+
+    @Test
+    void aChildTakesNoSnapshotAndDeletesNothingWhileItsParentHasItsItems() {
+        deliver(C, new SplitMessage.HostChild(SPLIT_OFF, SPLIT_LSN));
+        takeSent();
+        beginSnapshot(CHILD, 1, SplitHistory.NONE);
+        assertThat(takeSent()).containsExactly(new SnapshotMessage.SnapshotRefused(CHILD, 1));
+        deliver(B, new Message.DropReplica(1, CHILD));
+        sync();
+        assertThat(deleted(UPPER_KEY)).isFalse();
+
+        commitSplit();
+        assertThat(deleted(UPPER_KEY)).as("nobody here is to have it now").isTrue();
+        assertThat(deleted(LOWER_KEY)).isFalse();
+    }
+
+    @Test
+    void aParentThatGoesLeavesItsChildAlone() {
+        commitSplit();
+        sync();
+        deliver(B, new Message.DropReplica(1, GROUP));
+        sync();
+        assertThat(deleted(LOWER_KEY)).isTrue();
+        assertThat(deleted(UPPER_KEY)).isFalse();
+    }
+
+    @Test
+    void aParentTakesNoSnapshotFromBeforeTheSplitBesideItsChild() {
+        deliver(C, new SplitMessage.HostChild(SPLIT_OFF, SPLIT_LSN));
+        beginSnapshot(GROUP, 1, SplitHistory.NONE);
+        assertThat(takeSent()).contains(new SnapshotMessage.SnapshotRefused(GROUP, 1));
+        assertThat(deleted(LOWER_KEY)).isFalse();
+
+        beginSnapshot(
+                GROUP, 2, SplitHistory.after(new SplitHistory.Split(SPLIT_LSN, CHILD, UPPER)));
+        assertThat(deleted(LOWER_KEY)).isTrue();
+        assertThat(deleted(UPPER_KEY)).isFalse();
+        beginSnapshot(CHILD, 3, SplitHistory.NONE);
+        assertThat(deleted(UPPER_KEY)).isTrue();
+    }
+}

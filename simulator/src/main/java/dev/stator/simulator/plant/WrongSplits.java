@@ -1,0 +1,130 @@
+package dev.stator.simulator.plant;
+
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Planted bugs of splits. */
+final class WrongSplits {
+    /** By how many a split is misplaced. */
+    static final int ENTRIES = 10;
+
+    private WrongSplits() {}
+
+    /** A parent's last write to a key of its child comes to the store again, some entries later. */
+    static final class AppliesOutOfRange implements ShardPlant {
+        private final Map<Long, NavigableMap<PlacementKey, StoreWrite>> written = new HashMap<>();
+
+        @Override
+        public StoreBatch stored(StoreBatch batch) {
+            if (batch.appliedLsn() <= 0) {
+                return batch;
+            }
+            NavigableMap<PlacementKey, StoreWrite> items =
+                    written.computeIfAbsent(batch.groupId(), _ -> new TreeMap<>());
+            batch.writes().stream()
+                    .filter(write -> StoreKey.isItem(write.key()))
+                    .forEach(write -> items.put(StoreKey.placementKey(write.key()), write));
+            List<StoreWrite> writes = new ArrayList<>(batch.writes());
+            PartitionState.decode(batch.state())
+                    .splits()
+                    .last()
+                    .filter(split -> batch.appliedLsn() == split.lsn() + ENTRIES)
+                    .map(split -> items.ceilingEntry(split.range().from()))
+                    .ifPresent(late -> writes.add(late.getValue()));
+            return new StoreBatch(
+                    batch.groupId(),
+                    batch.appliedLsn(),
+                    batch.state(),
+                    writes,
+                    batch.rangeDeletes(),
+                    batch.logged(),
+                    batch.child());
+        }
+    }
+
+    /** A parent answers a read of its child's key with the item as it has last written it. */
+    static final class ServesFromBoth implements ShardPlant {
+        private final Map<Place, StoreWrite> written = new HashMap<>();
+        private final Map<Call, Place> asked = new HashMap<>();
+
+        private record Place(long group, PlacementKey key) {}
+
+        private record Call(Address from, long id) {}
+
+        @Override
+        public StoreBatch stored(StoreBatch batch) {
+            batch.writes().stream()
+                    .filter(write -> StoreKey.isItem(write.key()))
+                    .forEach(write ->
+                            written.put(
+                                    new Place(batch.groupId(), StoreKey.placementKey(write.key())),
+                                    write));
+            return batch;
+        }
+
+        @Override
+        public Optional<Envelope> arriving(Envelope envelope) {
+            if (envelope.message()
+                    instanceof
+                    Message.PartitionCall(long id, GroupId group, PartitionRequest.Get get)) {
+                asked.put(new Call(envelope.from(), id), new Place(group.value(), get.key()));
+            }
+            return Optional.of(envelope);
+        }
+
+        @Override
+        public Envelope leaving(Envelope envelope) {
+            if (!(envelope.message() instanceof Message.PartitionAnswer(long id, var answer))) {
+                return envelope;
+            }
+            Place place = asked.remove(new Call(envelope.to(), id));
+            if (answer instanceof PartitionResponse.Moved
+                    && written.get(place) instanceof StoreWrite.Put put) {
+                StoredItem item = StoredItem.parse(put.value());
+                PartitionResponse got =
+                        new PartitionResponse.Got(Optional.of(item.item()), item.sizeBytes());
+                return new Envelope(
+                        envelope.from(), envelope.to(), new Message.PartitionAnswer(id, got));
+            }
+            return envelope;
+        }
+    }
+
+    /** Auto-admin is told another place of a split than it has in the log. */
+    record Misplaced(int entries) implements ShardPlant {
+        @Override
+        public Envelope leaving(Envelope envelope) {
+            return envelope.message()
+                                    instanceof
+                                    SplitMessage.SplitDecided(
+                                            var group,
+                                            var child,
+                                            long lsn,
+                                            var obstacle)
+                            && lsn > 2 * ENTRIES
+                    ? new Envelope(
+                            envelope.from(),
+                            envelope.to(),
+                            new SplitMessage.SplitDecided(group, child, lsn + entries, obstacle))
+                    : envelope;
+        }
+    }
+}
