@@ -2,7 +2,9 @@ package dev.stator.core.node;
 
 /**
  * How fast a shard sends and takes the rows of snapshots, all of them together: as fast as it can
- * while it has next to nothing else to do, else at a fixed rate, so that clients come first.
+ * while it has next to nothing else to do, else at a fixed rate, so that clients come first. A
+ * shard without clients keeps to that rate too while one of its senders is busy: else it would take
+ * the rate of each of them.
  */
 final class SnapshotPace {
     static final long BYTES_PER_SECOND = 8L << 20;
@@ -15,11 +17,13 @@ final class SnapshotPace {
     private long countedFromNanos;
     private int events;
     private long busyUntilNanos;
+    private long senderBusyUntilNanos;
     private long nextAtNanos;
 
     SnapshotPace(long nowNanos) {
         countedFromNanos = nowNanos;
         busyUntilNanos = nowNanos;
+        senderBusyUntilNanos = nowNanos;
         nextAtNanos = nowNanos;
     }
 
@@ -34,12 +38,16 @@ final class SnapshotPace {
         }
     }
 
+    void onBusySender(long nowNanos) {
+        senderBusyUntilNanos = nowNanos + 2 * SECOND_NANOS;
+    }
+
     boolean allows(long nowNanos) {
-        return !isBusy(nowNanos) || nowNanos - nextAtNanos >= 0;
+        return !isPaced(nowNanos) || nowNanos - nextAtNanos >= 0;
     }
 
     void spend(long bytes, long nowNanos) {
-        if (isBusy(nowNanos)) {
+        if (isPaced(nowNanos)) {
             // A tick comes late, and that is not to add to the pause.
             long earliest = nowNanos - StorageShard.TICK_NANOS;
             long from = nextAtNanos - earliest > 0 ? nextAtNanos : earliest;
@@ -47,7 +55,12 @@ final class SnapshotPace {
         }
     }
 
-    private boolean isBusy(long nowNanos) {
+    private boolean isPaced(long nowNanos) {
+        return isBusy(nowNanos) || senderBusyUntilNanos - nowNanos > 0;
+    }
+
+    /** With clients of its own. */
+    boolean isBusy(long nowNanos) {
         return busyUntilNanos - nowNanos > 0;
     }
 }

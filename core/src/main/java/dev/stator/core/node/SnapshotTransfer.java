@@ -129,6 +129,10 @@ final class SnapshotTransfer {
     }
 
     private void onRows(SnapshotSource from, SnapshotSource.Piece piece) {
+        if (shard.snapshots().pace().isBusy(shard.nowNanos())
+                && shard.port().featureLevel() >= FeatureLevel.SHARED_PACE) {
+            send(new SnapshotMessage.SenderBusy(replica.id(), id));
+        }
         shard.snapshots().pace().spend(StoreWrite.sizeBytes(piece.writes()), shard.nowNanos());
         allRead = piece.isLast();
         Optional<LogEntry> end = replica.partition().endOfChanges();

@@ -17,11 +17,14 @@ record Snapshots(SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace 
     /**
      * @param replica of the message's group, where the shard has one
      */
-    void onMessage(@Nullable HostedReplica replica, Address from, SnapshotMessage message) {
+    void onMessage(
+            @Nullable HostedReplica replica, Address from, SnapshotMessage message, long nowNanos) {
         if (message instanceof SnapshotMessage.SnapshotWanted
                 || message instanceof SnapshotMessage.SnapshotRefused
                 || message instanceof SnapshotMessage.SnapshotTaken) {
             sender.onMessage(from.node(), message);
+        } else if (message instanceof SnapshotMessage.SenderBusy) {
+            pace.onBusySender(nowNanos);
         } else if (replica != null && !replica.stopped()) {
             receiver.onMessage(replica, from, message);
         }

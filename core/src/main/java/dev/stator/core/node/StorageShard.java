@@ -393,7 +393,7 @@ public final class StorageShard {
             case IndexMessage.ChangesNotTaken notTaken ->
                     onIndexMessage(notTaken.source(), from, notTaken);
             case SnapshotMessage snapshot ->
-                    snapshots.onMessage(replicas.get(snapshot.group()), from, snapshot);
+                    snapshots.onMessage(replicas.get(snapshot.group()), from, snapshot, nowNanos);
             default ->
                     throw new IllegalArgumentException(
                             "not a message for a storage node: " + envelope);

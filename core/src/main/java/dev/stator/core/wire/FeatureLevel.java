@@ -41,6 +41,9 @@ public final class FeatureLevel {
     public static final int PLACEMENT = 5;
     public static final int SPLITS = 6;
 
+    /** A busy sender of a snapshot has the receiver slow down all of them. */
+    public static final int SHARED_PACE = 6;
+
     /** No item and no message to or from MemDS holds all partitions of a table. */
     public static final int PARTITIONS_APART = 6;
 
@@ -76,6 +79,7 @@ public final class FeatureLevel {
         }
         if (message instanceof SnapshotMessage snapshot) {
             return switch (snapshot) {
+                case SnapshotMessage.SenderBusy _ -> SHARED_PACE;
                 case SnapshotMessage.SnapshotOffer _, SnapshotMessage.SnapshotWanted _ ->
                         SNAPSHOT_FILES;
                 case SnapshotMessage.SnapshotChunk chunk ->

@@ -203,6 +203,7 @@ public final class MessageCodec {
             case REPLICA_DROPPED ->
                     new Message.ReplicaDropped(reader.readVarint(), Fields.readGroup(reader));
             case SnapshotCodec.CHUNK,
+                    SnapshotCodec.SENDER_BUSY,
                     SnapshotCodec.TAKEN,
                     SnapshotCodec.OFFER,
                     SnapshotCodec.WANTED,

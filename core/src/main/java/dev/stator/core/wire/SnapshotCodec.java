@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.SnapshotMessage.SenderBusy;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
 import dev.stator.core.wire.SnapshotMessage.SnapshotRefused;
@@ -19,6 +20,7 @@ import java.util.Optional;
 
 /** The messages of snapshots. Each is a kind of message of its own, see {@link MessageCodec}. */
 final class SnapshotCodec {
+    static final int SENDER_BUSY = 24;
     static final int CHUNK = 9;
     static final int TAKEN = 10;
     static final int OFFER = 20;
@@ -42,6 +44,7 @@ final class SnapshotCodec {
     static void write(BinaryWriter writer, SnapshotMessage message) {
         writer.writeByte(
                 switch (message) {
+                    case SenderBusy _ -> SENDER_BUSY;
                     case SnapshotOffer _ -> OFFER;
                     case SnapshotWanted _ -> WANTED;
                     case SnapshotChunk chunk -> chunk.span().isEmpty() ? CHUNK : CHUNK_WITH_SPAN;
@@ -51,6 +54,7 @@ final class SnapshotCodec {
         Fields.writeGroup(writer, message.group());
         writer.writeVarint(message.snapshotId());
         switch (message) {
+            case SenderBusy _ -> {}
             case SnapshotOffer offer -> writer.writeVarint(offer.lsn());
             case SnapshotWanted wanted -> wanted.cursor().write(writer);
             case SnapshotChunk chunk -> writeChunk(writer, chunk);
@@ -63,6 +67,7 @@ final class SnapshotCodec {
         GroupId group = Fields.readGroup(reader);
         long id = reader.readVarint();
         return switch (kind) {
+            case SENDER_BUSY -> new SenderBusy(group, id);
             case OFFER -> new SnapshotOffer(group, id, reader.readVarint());
             case WANTED -> new SnapshotWanted(group, id, SnapshotCursor.read(reader));
             case REFUSED -> new SnapshotRefused(group, id);

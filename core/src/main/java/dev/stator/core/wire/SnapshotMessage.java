@@ -19,6 +19,9 @@ public sealed interface SnapshotMessage extends Message {
     /** Rises with each transfer of one sender. */
     long snapshotId();
 
+    /** The sender has clients to serve: the receiver is to take the rows of all at its pace. */
+    record SenderBusy(GroupId group, long snapshotId) implements SnapshotMessage {}
+
     /**
      * @param lsn up to where the sender's store has the log applied
      */

@@ -13,6 +13,7 @@ import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.SnapshotCursor;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
 import dev.stator.core.wire.SnapshotMessage.SnapshotTaken;
@@ -172,6 +173,18 @@ class SnapshotReceivingTest extends ShardFixture {
         assertThat(taken()).containsExactly(0);
         shard.onTick(pauseNanos * 2);
         assertThat(taken()).containsExactly(0, 1);
+    }
+
+    @Test
+    void anIdleShardKeepsToItsPaceWhileASenderIsBusy() {
+        receive(0);
+        deliver(C, new SnapshotMessage.SenderBusy(GROUP, 7));
+        for (int row = 0; row < 4; row++) {
+            deliver(B, chunk(1, row, row));
+        }
+        assertThat(taken()).containsExactly(0);
+        shard.onTick(3_000_000_000L);
+        assertThat(taken()).containsExactly(0, 1, 2, 3);
     }
 
     /** The node was stopped while it joined the group. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.PlacementKey;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a shard sends where a member of a group that it leads needs a snapshot. */
 class SnapshotSendingTest extends ShardFixture {
@@ -85,6 +88,19 @@ class SnapshotSendingTest extends ShardFixture {
                 new Message.Replication(
                         GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
         assertThat(effects.views).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, true, true", "6, false, false", "4, true, false"})
+    void aBusySenderSaysSoWhereReceiversUnderstandIt(int level, boolean isBusy, boolean says) {
+        ShardEffects.ScriptedView view = sendSnapshot();
+        effects.featureLevel = level;
+        for (int i = 0; isBusy && i < SnapshotPace.BUSY_EVENTS; i++) {
+            deliver(B, new Message.PartitionCall(i, GROUP, new PartitionRequest.FindKeptChanges()));
+        }
+        nextChunk(view);
+        assertThat(effects.sent.getFirst().message() instanceof SnapshotMessage.SenderBusy)
+                .isEqualTo(says);
     }
 
     /** Reads on until a piece leaves. */
