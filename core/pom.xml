@@ -11,6 +11,10 @@
   <name>Stator core</name>
   <description>The pure state machines: partitions, operations, routing, metadata, auto-admin; wire and disk codecs.</description>
 
+  <properties>
+    <forkCount>2</forkCount> <!-- Two classes of tests at a time. -->
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-model</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-replication</artifactId></dependency>

@@ -11,6 +11,10 @@
   <name>Stator replication</name>
   <description>The replication group: Multi-Paxos, leases, logs. Pure: no I/O, no clock.</description>
 
+  <properties>
+    <forkCount>2</forkCount> <!-- Two classes of tests at a time. -->
+  </properties>
+
   <dependencies>
   </dependencies>
 </project>

@@ -12,6 +12,7 @@
   <description>Runtime, HTTP, SigV4, RPC transport, configuration, the stator command.</description>
 
   <properties>
+    <forkCount>2</forkCount> <!-- Two classes of tests at a time. -->
     <main.class>dev.stator.server.cli.Program</main.class>
   </properties>
 

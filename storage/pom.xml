@@ -11,6 +11,10 @@
   <name>Stator storage</name>
   <description>Shared write-ahead log and partition stores.</description>
 
+  <properties>
+    <forkCount>2</forkCount> <!-- Two classes of tests at a time. -->
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-core</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><classifier>linux64</classifier></dependency>

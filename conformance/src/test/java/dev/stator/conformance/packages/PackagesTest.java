@@ -3,6 +3,7 @@ package dev.stator.conformance.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,10 @@ class PackagesTest {
                 Files.exists(ROOT.resolve("tools/target/stator-tools.jar")),
                 "there are programs to pack: ./build makes them");
         open(packages);
-        bin("package", "linux-x64", "portable");
+        if (!isPackedAlready()) {
+            bin("package", "linux-x64");
+        }
+        bin("package", "portable");
         for (String kind : List.of("linux-x64", "portable")) {
             try (Stream<Path> made = Files.list(ROOT.resolve("target"))) {
                 Path archive =
@@ -47,6 +51,17 @@ class PackagesTest {
                 run("tar", "-xzf", archive.toString(), "--strip-components=1", "-C", into + "");
             }
         }
+    }
+
+    /** Whether the module testing has made the Linux archive since the programs were built. */
+    private static boolean isPackedAlready() {
+        File[] archives =
+                ROOT.resolve("target").toFile().listFiles((_, name) -> name.endsWith("x64.tar.gz"));
+        return archives != null
+                && archives.length == 1
+                && Stream.of("server/target/stator-server.jar", "tools/target/stator-tools.jar")
+                        .map(jar -> ROOT.resolve(jar).toFile())
+                        .allMatch(jar -> jar.lastModified() < archives[0].lastModified());
     }
 
     @Test
