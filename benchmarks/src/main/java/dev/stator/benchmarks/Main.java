@@ -1,10 +1,11 @@
 package dev.stator.benchmarks;
 
+import dev.stator.benchmarks.metadata.MemDsCommand;
 import dev.stator.benchmarks.micro.MicroCommand;
 import dev.stator.benchmarks.replicated.StorageCommand;
 import java.util.List;
 
-/** Where the process begins: bin/microbench and bin/bench-storage are its two programs. */
+/** Where the process begins: bin/microbench, bin/bench-storage and bin/bench-memds run it. */
 public final class Main {
     private static final int USAGE = 2;
 
@@ -19,8 +20,9 @@ public final class Main {
                 switch (program) {
                     case "micro" -> MicroCommand.execute(rest, System.err);
                     case "storage" -> new StorageCommand(System.out, System.err).execute(rest);
+                    case "memds" -> new MemDsCommand(System.out, System.err).execute(rest);
                     default -> {
-                        System.err.println("usage: micro | storage [ARGUMENT...]");
+                        System.err.println("usage: micro | storage | memds [ARGUMENT...]");
                         yield USAGE;
                     }
                 });

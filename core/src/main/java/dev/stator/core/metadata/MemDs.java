@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -272,7 +273,14 @@ public final class MemDs {
 
     /** All tables that take requests. */
     public List<TableDescriptor> tables() {
-        return tables.all();
+        return tables(_ -> true);
+    }
+
+    /**
+     * @param needsPartitions of which tables; the others may be outlines, which cost far less
+     */
+    public List<TableDescriptor> tables(Predicate<TableDescriptor> needsPartitions) {
+        return tables.all().stream().map(table -> needsPartitions.test(table) ? tables.withPartitions(table) : table).toList();
     }
 
     public int tableCount() {

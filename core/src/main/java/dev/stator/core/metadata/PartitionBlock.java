@@ -4,6 +4,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
 import java.util.Arrays;
 import java.util.List;
 
@@ -12,7 +13,8 @@ import java.util.List;
  * Immutable.
  */
 final class PartitionBlock {
-    static final PartitionBlock EMPTY = new PartitionBlock(new long[0], new int[1], new byte[0], 0);
+    /** The table or index. It is in the key of the block too, but that lies elsewhere in memory. */
+    private final long owner;
 
     /** The first eight bytes of each first key, which decide nearly every search. */
     private final long[] heads;
@@ -25,11 +27,20 @@ final class PartitionBlock {
     /** The sum of the hashes of the partitions, so that a change hashes one partition only. */
     private final long hash;
 
-    private PartitionBlock(long[] heads, int[] offsets, byte[] bytes, long hash) {
+    private PartitionBlock(long owner, long[] heads, int[] offsets, byte[] bytes, long hash) {
+        this.owner = owner;
         this.heads = heads;
         this.offsets = offsets;
         this.bytes = bytes;
         this.hash = hash;
+    }
+
+    static PartitionBlock empty(TableId owner) {
+        return new PartitionBlock(owner.value(), new long[0], new int[1], new byte[0], 0);
+    }
+
+    boolean isOf(TableId table) {
+        return owner == table.value();
     }
 
     int size() {
@@ -86,7 +97,7 @@ final class PartitionBlock {
         byte[] packed = packing.pack(added);
         PartitionBlock one =
                 new PartitionBlock(
-                        new long[] {added.partition().range().from().hash()},
+ owner, new long[] {added.partition().range().from().hash()},
                         new int[] {0, packed.length},
                         packed,
                         0);
@@ -112,7 +123,7 @@ final class PartitionBlock {
         int[] moved = new int[to - from + 1];
         Arrays.setAll(moved, i -> offsets[from + i] - offsets[from]);
         return new PartitionBlock(
-                Arrays.copyOfRange(heads, from, to),
+ owner, Arrays.copyOfRange(heads, from, to),
                 moved,
                 Arrays.copyOfRange(bytes, offsets[from], offsets[to]),
                 partHash);
@@ -127,6 +138,6 @@ final class PartitionBlock {
         }
         byte[] allBytes = Arrays.copyOf(bytes, bytes.length + next.bytes.length);
         System.arraycopy(next.bytes, 0, allBytes, bytes.length, next.bytes.length);
-        return new PartitionBlock(allHeads, allOffsets, allBytes, hash + next.hash);
+        return new PartitionBlock(owner, allHeads, allOffsets, allBytes, hash + next.hash);
     }
 }

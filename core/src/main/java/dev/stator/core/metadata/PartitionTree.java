@@ -6,7 +6,6 @@ import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.model.Bytes;
-import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionTree {
     /** On average. Fewer cost memory; more make a change and a repair dearer. */
-    private static final int BLOCK_PARTITIONS = 32;
+    private static final int BLOCK_PARTITIONS = 64;
 
     private final PartitionPacking packing = new PartitionPacking();
     private final GroupIndex groups = new GroupIndex();
@@ -131,7 +130,7 @@ final class PartitionTree {
     /** Below all that is known of the owner. */
     private void prepend(TableId owner, Bytes key, PartitionDescriptor partition) {
         Entry<PartitionBlock> next = of(owner, blocks.higher(key));
-        PartitionBlock rest = PartitionBlock.EMPTY;
+        PartitionBlock rest = PartitionBlock.empty(owner);
         if (next != null && !beginsBlock(next.value().group(0))) {
             rest = next.value();
             blocks = blocks.without(next.key());
@@ -232,7 +231,7 @@ final class PartitionTree {
     /** The block if it is one of that owner, else null. */
     private static @Nullable Entry<PartitionBlock> of(
             TableId owner, @Nullable Entry<PartitionBlock> block) {
-        return block != null && new BinaryReader(block.key()).readFixed64() == owner.value()
+        return block != null && block.value().isOf(owner)
                 ? block
                 : null;
     }

@@ -53,11 +53,11 @@ final class RoutingTable {
         return owners.contains(owner);
     }
 
-    /** With the partitions that are known. */
+    /** As they were told. */
     List<TableDescriptor> all() {
         List<TableDescriptor> all = new ArrayList<>(size());
         for (Entry<TableEntry> entry : byId.all()) {
-            all.add(withPartitions(entry.value().table()));
+            all.add(entry.value().table());
         }
         return all;
     }

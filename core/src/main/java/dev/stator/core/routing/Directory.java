@@ -70,11 +70,16 @@ final class Directory {
     /** Whether a table was ever used that no MemDS node could vouch for. */
     private boolean hasDoubts;
 
+    /** How often the caches are emptied, and when they were last. */
+    private long flushEveryNanos = Long.MAX_VALUE;
+
+    private long flushedAtNanos;
+
     private final Agenda agenda;
     private final Consumer<Envelope> send;
     private final Attempts attempts;
     private final NodeHealth health;
-    private final PartitionMap partitions = new PartitionMap(RouterLimits.MAX_CACHED_PARTITIONS);
+    private PartitionMap partitions = new PartitionMap(RouterLimits.MAX_CACHED_PARTITIONS);
     private final LinkedHashMap<TableKey, CachedTable> tables =
             new LinkedHashMap<>(16, 0.75f, true);
 
@@ -101,7 +106,20 @@ final class Directory {
         memDsNodes = present.memDsNodes();
     }
 
+    void flushEvery(long nanos) {
+        flushEveryNanos = nanos;
+    }
+
+    private void flushIfDue() {
+        if (flushEveryNanos != Long.MAX_VALUE && Math.abs(agenda.nowNanos() - flushedAtNanos) >= flushEveryNanos) {
+            flushedAtNanos = agenda.nowNanos();
+            tables.clear();
+            partitions = new PartitionMap(RouterLimits.MAX_CACHED_PARTITIONS);
+        }
+    }
+
     void findTable(String accountId, String tableName, Found<TableDescriptor> then) {
+        flushIfDue();
         TableKey key = new TableKey(accountId, tableName);
         CachedTable hit = hit(key);
         TableAsk ask = unsent.get(key);
@@ -157,6 +175,7 @@ final class Directory {
     }
 
     void findPartition(TableId table, Spot spot, Found<PartitionRoute> then) {
+        flushIfDue();
         PartitionRoute cached = partitions.find(table, spot);
         PartitionAsk ask = new PartitionAsk(table, spot);
         if (cached == null) {

@@ -92,6 +92,15 @@ public final class Router {
         core.become(place);
     }
 
+    /**
+     * Forgets all tables and routes again and again, to show what lost caches cost.
+     *
+     * @param nanos zero for before each use
+     */
+    public void flushCachesEvery(long nanos) {
+        core.directory().flushEvery(nanos);
+    }
+
     /** A request arrived at the given times. */
     public void start(
             Requester requester,

@@ -261,10 +261,10 @@ class MemDsFeedTest {
         assertThat(node(NODE_A).find(LARGE.id(), spot).orElseThrow().leader()).contains(NODE_C);
         assertThat(nodes.values()).extracting(MemDs::digest).containsOnly(node(NODE_A).digest());
         assertThat(sent)
-                .as("a few blocks of some 70")
+                .as("a few blocks of some 35")
                 .allMatch(envelope ->
                         !(envelope.message() instanceof RoutesCompared answer)
-                                || answer.routes().size() < 250)
+                                || answer.routes().size() < 500)
                 .hasSizeLessThan(60);
 
         compare();

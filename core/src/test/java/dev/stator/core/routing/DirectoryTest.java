@@ -4,6 +4,7 @@ import static dev.stator.core.metadata.SampleTables.active;
 import static dev.stator.core.metadata.SampleTables.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.routing.LittleCluster.Client;
@@ -20,6 +21,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +81,22 @@ class DirectoryTest {
             cluster.inPieces(TABLE);
             assertThat(client.end()).as("request %d", key).isEqualTo(DONE);
         }
+    }
+
+    @Test
+    void aRouterThatKeepsNothingWaitsForMemDsAndAsksNoMoreOfIt() {
+        cluster.inPieces(TABLE);
+        cluster.replica = (_, _) -> new PartitionResponse.Got(Optional.empty(), 0);
+        MemDs own = Objects.requireNonNull(cluster.memDs.get(SampleTables.NODE_A));
+        get(1);
+        get(1);
+        assertThat(own.questions()).isEqualTo(4);
+
+        cluster.flushCachesEvery(0);
+        assertThat(get(1).end()).isEqualTo(DONE);
+        assertThat(own.questions()).isEqualTo(6);
+        cluster.silentMemDs.addAll(cluster.memDs.keySet());
+        assertThat(get(1).end()).isNull();
     }
 
     private List<Optional<PartitionDescriptor>> partitionOf(long group) {

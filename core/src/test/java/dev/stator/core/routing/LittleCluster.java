@@ -270,6 +270,10 @@ final class LittleCluster {
         return TimeUnit.NANOSECONDS.toMillis(router.idleNanos(nowNanos()));
     }
 
+    void flushCachesEvery(int millis) {
+        router.flushCachesEvery(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
     int requestsInFlight() {
         return router.requestsInFlight();
     }

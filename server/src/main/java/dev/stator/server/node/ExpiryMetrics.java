@@ -57,13 +57,17 @@ final class ExpiryMetrics {
         all.metricSnapshot(age.build());
     }
 
+    static boolean expires(TableDescriptor table) {
+        var timeToLive = table.settings().timeToLive();
+        return timeToLive != null && timeToLive.enabled();
+    }
+
     private static List<Backlog> backlogs(List<NodeStatus> nodes) {
         Map<String, Backlog> tables = new TreeMap<>();
         Map<Long, String> groups = new HashMap<>();
         for (NodeStatus node : nodes) {
             for (TableDescriptor table : node.tables()) {
-                var timeToLive = table.settings().timeToLive();
-                if (timeToLive != null && timeToLive.enabled()) {
+                if (expires(table)) {
                     String id = table.id().toString();
                     tables.putIfAbsent(id, new Backlog(table, 0, 0));
                     for (PartitionDescriptor partition : table.partitions()) {

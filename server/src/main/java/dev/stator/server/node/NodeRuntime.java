@@ -60,6 +60,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -362,10 +363,15 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     /** What it says of itself for metrics; empty if it does not within a while, as when stopped. */
     Optional<NodeStatus> status() {
+        return status(ExpiryMetrics::expires);
+    }
+
+    private Optional<NodeStatus> status(Predicate<TableDescriptor> needsPartitions) {
         if (ended.get()) {
             return Optional.empty();
         }
-        CompletableFuture<List<TableDescriptor>> tables = control.tables();
+        CompletableFuture<List<TableDescriptor>> tables = control.tables(needsPartitions);
+        CompletableFuture<Long> questions = control.questions();
         List<CompletableFuture<List<ReplicaStatus>>> told =
                 shards.stream().map(ShardRunner::status).toList();
         try {
@@ -378,6 +384,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                             plan.name(),
                             replicas,
                             tables.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
+                            questions.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
                             changes.status(),
                             shards.stream().mapToLong(ShardRunner::snapshotBytes).sum(),
                             new MemberMetrics.Node(
@@ -458,7 +465,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
      * or whose table MemDS knows. Empty where it does not say so in time.
      */
     OptionalLong lastGroupNow() {
-        Optional<NodeStatus> status = status();
+        Optional<NodeStatus> status = status(_ -> true);
         if (status.isEmpty()) {
             return OptionalLong.empty();
         }

@@ -77,6 +77,7 @@ final class ProcessMetrics {
             String name,
             List<ReplicaStatus> replicas,
             List<TableDescriptor> tables,
+            long memDsQuestions,
             ChangeLogStatus changes,
             long snapshotBytes,
             MemberMetrics.Node member) {}
@@ -92,6 +93,7 @@ final class ProcessMetrics {
         all.metricSnapshot(running());
         all.metricSnapshot(levels());
         addReplicas(all, told);
+        all.metricSnapshot(memDsQuestions(told));
         addChangeLogs(all, told);
         addIndexes(all, told);
         ExpiryMetrics.addTo(all, told);
@@ -168,6 +170,21 @@ final class ProcessMetrics {
                         nodes,
                         replica -> replica.lastLsn() - replica.committedLsn()));
         all.metricSnapshot(snapshots(nodes));
+    }
+
+    private static CounterSnapshot memDsQuestions(List<NodeStatus> nodes) {
+        CounterSnapshot.Builder counter =
+                CounterSnapshot.builder()
+                        .name("stator_memds_lookups")
+                        .help("Tables and partitions that routers have asked a MemDS node for.");
+        for (NodeStatus node : nodes) {
+            counter.dataPoint(
+                    CounterDataPointSnapshot.builder()
+                            .value((double) node.memDsQuestions())
+                            .labels(Labels.of("node", node.name()))
+                            .build());
+        }
+        return counter.build();
     }
 
     private static CounterSnapshot snapshots(List<NodeStatus> nodes) {

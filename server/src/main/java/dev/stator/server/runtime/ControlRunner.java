@@ -13,6 +13,7 @@ import dev.stator.server.transport.Transport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,9 +121,16 @@ public final class ControlRunner implements EventLoop.Owner {
     }
 
     /** All tables that MemDS knows, told between other tasks. */
-    public CompletableFuture<List<TableDescriptor>> tables() {
+    public CompletableFuture<List<TableDescriptor>> tables(Predicate<TableDescriptor> needsPartitions) {
         CompletableFuture<List<TableDescriptor>> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(memDs.tables()));
+        loop.execute(() -> told.complete(memDs.tables(needsPartitions)));
+        return told;
+    }
+
+    /** How many tables and partitions routers have asked MemDS for, told between other tasks. */
+    public CompletableFuture<Long> questions() {
+        CompletableFuture<Long> told = new CompletableFuture<>();
+        loop.execute(() -> told.complete(memDs.questions()));
         return told;
     }
 

@@ -40,6 +40,9 @@ public final class RouterRunner {
     /** At least as often as that: some work behind the scenes begins by itself. */
     private static final long IDLE_TICK_NANOS = MILLISECONDS.toNanos(1_000);
 
+    /** For measurements: how often routers lose their caches. */
+    private static final @Nullable Long FLUSH_MILLIS = Long.getLong("stator.router.flushMillis");
+
     private final EventLoop loop;
     private final LongSupplier clock;
     private final Router router;
@@ -71,6 +74,9 @@ public final class RouterRunner {
                         ThreadLocalRandom.current().nextLong(),
                         Operations::start,
                         transport::send);
+        if (FLUSH_MILLIS != null) {
+            router.flushCachesEvery(MILLISECONDS.toNanos(FLUSH_MILLIS));
+        }
         scheduleTick();
     }
 
