@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What a MemDS node takes for its partitions, and how many lookups one core answers. */
 public final class MemDsCommand {
-    private static final String USAGE = "usage: bin/bench-memds [PARTITIONS [TABLES [ROUNDS]]], all above 0";
+    private static final String USAGE =
+            "usage: bin/bench-memds [PARTITIONS [TABLES [ROUNDS]]], all above 0";
     private static final int WRONG_USAGE = 2;
     private static final int NODES = 1_000;
     private static final int ZONES = 3;
@@ -70,11 +71,14 @@ public final class MemDsCommand {
     /** Returns the exit code. */
     public int execute(List<String> arguments) {
         int[] numbers = {1_000_000, 100, 7};
-        if (arguments.size() > numbers.length || !arguments.stream().allMatch(each -> each.matches("[1-9][0-9]{0,8}"))) {
+        if (arguments.size() > numbers.length
+                || !arguments.stream().allMatch(each -> each.matches("[1-9][0-9]{0,8}"))) {
             err.println(USAGE);
             return WRONG_USAGE;
         }
-        Arrays.setAll(numbers, i -> i < arguments.size() ? Integer.parseInt(arguments.get(i)) : numbers[i]);
+        Arrays.setAll(
+                numbers,
+                i -> i < arguments.size() ? Integer.parseInt(arguments.get(i)) : numbers[i]);
         if (numbers[0] < numbers[1]) {
             err.println("bin/bench-memds: fewer partitions than tables");
             return WRONG_USAGE;
@@ -102,7 +106,11 @@ public final class MemDsCommand {
         out.printf(
                 Locale.ROOT,
                 "%,d partitions of %,d tables on %,d nodes, told in %.1f s: %.1f bytes of heap each%n",
-                groups, tables, NODES, seconds, (heapBytes() - before) / (double) groups);
+                groups,
+                tables,
+                NODES,
+                seconds,
+                (heapBytes() - before) / (double) groups);
     }
 
     private static long heapBytes() {
@@ -135,11 +143,23 @@ public final class MemDsCommand {
             long group = ++groups;
             List<Member> members = new ArrayList<>();
             for (int zone = 0; zone < ZONES; zone++) {
-                members.add(new Member(new NodeId(zone, random.nextInt(NODES / ZONES)), Member.Role.STORAGE));
+                members.add(
+                        new Member(
+                                new NodeId(zone, random.nextInt(NODES / ZONES)),
+                                Member.Role.STORAGE));
             }
             List<MemberDescriptor> described = members.stream().map(Members::describe).toList();
-            partitions.add(new OwnedPartition(table, new PartitionDescriptor(group, KeyRange.segment(i, count), group, described)));
-            routes.add(new GroupRoute(new GroupId(group), members.getFirst().node(), members, 1 + random.nextInt(1_000)));
+            partitions.add(
+                    new OwnedPartition(
+                            table,
+                            new PartitionDescriptor(
+                                    group, KeyRange.segment(i, count), group, described)));
+            routes.add(
+                    new GroupRoute(
+                            new GroupId(group),
+                            members.getFirst().node(),
+                            members,
+                            1 + random.nextInt(1_000)));
         }
         return new TablePiece(table, count, partitions, routes);
     }
@@ -153,12 +173,19 @@ public final class MemDsCommand {
             }
             rates[round] = ROUND_LOOKUPS * 1e9 / (processorNanos() - beganNanos);
         }
-        Invariants.check(found == (long) rounds * ROUND_LOOKUPS && lastAnswer != null, "a lookup found nothing", found, rounds);
+        Invariants.check(
+                found == (long) rounds * ROUND_LOOKUPS && lastAnswer != null,
+                "a lookup found nothing",
+                found,
+                rounds);
         Arrays.sort(rates);
         out.printf(
                 Locale.ROOT,
                 "%,.0f lookups of random keys in a second of processor time (median of %d rounds, %,.0f to %,.0f)%n",
-                rates[rounds / 2], rounds, rates[0], rates[rounds - 1]);
+                rates[rounds / 2],
+                rounds,
+                rates[0],
+                rates[rounds - 1]);
     }
 
     /** Of the whole process, so that the collector counts. */
@@ -167,7 +194,8 @@ public final class MemDsCommand {
     }
 
     private void lookUp(TableId table) {
-        FindPartition question = new FindPartition(1, table, new Spot.At(PlacementKey.atHash(random.nextLong())));
+        FindPartition question =
+                new FindPartition(1, table, new Spot.At(PlacementKey.atHash(random.nextLong())));
         memDs.receive(new Envelope(ROUTER, Address.memDs(NODE), question), 0);
     }
 }

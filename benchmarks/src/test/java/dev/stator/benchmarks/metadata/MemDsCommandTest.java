@@ -19,13 +19,15 @@ class MemDsCommandTest {
     @Test
     void printsHeapAndLookups() {
         assertThat(execute("600", "2", "1")).isZero();
-        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("600 partitions of 2 tables", "lookups of random keys");
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .contains("600 partitions of 2 tables", "lookups of random keys");
     }
 
     @Test
     void refusesWhatIsNoCount() {
         assertThat(execute("many")).isEqualTo(2);
         assertThat(execute("2", "3")).isEqualTo(2);
-        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("usage", "fewer partitions than tables");
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .contains("usage", "fewer partitions than tables");
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminRequest.DescribeStream;
 import dev.stator.core.wire.AdminMessage.AdminRequest.ListStreams;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Tells of streams, those of dropped tables too. Answers from the records of tables, once they are
@@ -32,16 +34,25 @@ final class StreamReader {
     }
 
     void describe(DescribeStream request, Consumer<AdminResponse> reply) {
+        ask(reply, () -> find(request.accountId(), request.stream(), whole -> whole));
+    }
+
+    void describe(AdminRequest.DescribeShards request, Consumer<AdminResponse> reply) {
         ask(
                 reply,
-                () -> {
-                    StreamName name = request.stream();
-                    StreamDescriptor found =
-                            streams(request.accountId(), Optional.of(name.tableName())).get(name);
-                    return found == null
-                            ? new AdminResponse.Failed(AdminErrors.noStream(name))
-                            : new AdminResponse.Stream(found);
-                });
+                () ->
+                        find(
+                                request.accountId(),
+                                request.stream(),
+                                whole -> whole.narrowedTo(request.choice())));
+    }
+
+    private AdminResponse find(
+            String accountId, StreamName name, UnaryOperator<StreamDescriptor> narrow) {
+        StreamDescriptor found = streams(accountId, Optional.of(name.tableName())).get(name);
+        return found == null
+                ? new AdminResponse.Failed(AdminErrors.noStream(name))
+                : new AdminResponse.Stream(narrow.apply(found));
     }
 
     void list(ListStreams request, Consumer<AdminResponse> reply) {

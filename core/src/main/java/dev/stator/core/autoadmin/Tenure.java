@@ -466,6 +466,7 @@ final class Tenure {
             case AdminRequest.ListTables list -> reader().list(list, reply);
             case AdminRequest.DescribePolicy describe -> reader().describe(describe, reply);
             case AdminRequest.DescribeStream describe -> streams().describe(describe, reply);
+            case AdminRequest.DescribeShards describe -> streams().describe(describe, reply);
             case AdminRequest.ListStreams list -> streams().list(list, reply);
             case AdminRequest.ListNodes _ -> answerSafely(this::describeNodes, reply);
             case AdminRequest.ListGroups list ->

@@ -280,7 +280,9 @@ public final class MemDs {
      * @param needsPartitions of which tables; the others may be outlines, which cost far less
      */
     public List<TableDescriptor> tables(Predicate<TableDescriptor> needsPartitions) {
-        return tables.all().stream().map(table -> needsPartitions.test(table) ? tables.withPartitions(table) : table).toList();
+        return tables.all().stream()
+                .map(table -> needsPartitions.test(table) ? tables.withPartitions(table) : table)
+                .toList();
     }
 
     public int tableCount() {

@@ -97,7 +97,8 @@ final class PartitionBlock {
         byte[] packed = packing.pack(added);
         PartitionBlock one =
                 new PartitionBlock(
- owner, new long[] {added.partition().range().from().hash()},
+                        owner,
+                        new long[] {added.partition().range().from().hash()},
                         new int[] {0, packed.length},
                         packed,
                         0);
@@ -123,7 +124,8 @@ final class PartitionBlock {
         int[] moved = new int[to - from + 1];
         Arrays.setAll(moved, i -> offsets[from + i] - offsets[from]);
         return new PartitionBlock(
- owner, Arrays.copyOfRange(heads, from, to),
+                owner,
+                Arrays.copyOfRange(heads, from, to),
                 moved,
                 Arrays.copyOfRange(bytes, offsets[from], offsets[to]),
                 partHash);

@@ -231,9 +231,7 @@ final class PartitionTree {
     /** The block if it is one of that owner, else null. */
     private static @Nullable Entry<PartitionBlock> of(
             TableId owner, @Nullable Entry<PartitionBlock> block) {
-        return block != null && block.value().isOf(owner)
-                ? block
-                : null;
+        return block != null && block.value().isOf(owner) ? block : null;
     }
 
     static Bytes prefix(TableId owner) {

@@ -38,6 +38,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
             case AdminRequest.DescribeTable _,
                     AdminRequest.DescribePolicy _,
                     AdminRequest.DescribeStream _,
+                    AdminRequest.DescribeShards _,
                     AdminRequest.ListStreams _,
                     AdminRequest.ListEvents _,
                     AdminRequest.ListGroups _,

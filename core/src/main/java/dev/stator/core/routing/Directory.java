@@ -111,7 +111,8 @@ final class Directory {
     }
 
     private void flushIfDue() {
-        if (flushEveryNanos != Long.MAX_VALUE && Math.abs(agenda.nowNanos() - flushedAtNanos) >= flushEveryNanos) {
+        if (flushEveryNanos != Long.MAX_VALUE
+                && Math.abs(agenda.nowNanos() - flushedAtNanos) >= flushEveryNanos) {
             flushedAtNanos = agenda.nowNanos();
             tables.clear();
             partitions = new PartitionMap(RouterLimits.MAX_CACHED_PARTITIONS);

@@ -37,6 +37,7 @@ final class AdminCodec {
     private static final int LIST_EVENTS = 16;
     private static final int REPLACE_NODE = 17;
     private static final int LIST_PARTITIONS = 18;
+    private static final int DESCRIBE_SHARDS = 19;
 
     private static final int CHANGE_CAPACITY = 1;
     private static final int CHANGE_DELETION_PROTECTION = 2;
@@ -143,6 +144,7 @@ final class AdminCodec {
                 writer.writeString(accountId);
                 StreamFields.write(writer, stream);
             }
+            case AdminRequest.DescribeShards describe -> writeDescribeShards(writer, describe);
             case AdminRequest.ListStreams list -> {
                 writer.writeByte(LIST_STREAMS);
                 writer.writeString(list.accountId());
@@ -158,6 +160,14 @@ final class AdminCodec {
                 writer.writeZigzag(limit);
             }
         }
+    }
+
+    private static void writeDescribeShards(
+            BinaryWriter writer, AdminRequest.DescribeShards describe) {
+        writer.writeByte(DESCRIBE_SHARDS);
+        writer.writeString(describe.accountId());
+        StreamFields.write(writer, describe.stream());
+        StreamFields.write(writer, describe.choice());
     }
 
     private static AdminRequest readRequest(BinaryReader reader) {
@@ -190,6 +200,11 @@ final class AdminCodec {
             case DESCRIBE_STREAM ->
                     new AdminRequest.DescribeStream(
                             reader.readString(), StreamFields.readName(reader));
+            case DESCRIBE_SHARDS ->
+                    new AdminRequest.DescribeShards(
+                            reader.readString(),
+                            StreamFields.readName(reader),
+                            StreamFields.readChoice(reader));
             case LIST_STREAMS ->
                     new AdminRequest.ListStreams(
                             reader.readString(),

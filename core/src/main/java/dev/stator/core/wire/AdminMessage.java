@@ -116,6 +116,10 @@ public sealed interface AdminMessage extends Message {
         /** Asks for a stream, also of a table that is no more. */
         record DescribeStream(String accountId, StreamName stream) implements AdminRequest {}
 
+        /** The same with only those partitions that some shards are of. */
+        record DescribeShards(String accountId, StreamName stream, ShardChoice choice)
+                implements AdminRequest {}
+
         /**
          * Names streams in their order.
          *

@@ -70,6 +70,11 @@ public final class FeatureLevel {
                     "Partitions cannot be listed before all nodes of the cluster run a version of Stator"
                             + " that splits them");
 
+    /** A router that is told this asks for the whole stream; no client sees it. */
+    public static final AdminResponse WHOLE_STREAMS_ONLY =
+            new AdminResponse.Failed(
+                    new ApiError.Validation("The control plane describes whole streams only"));
+
     private FeatureLevel() {}
 
     /** The level that a node must know to read the message. */
@@ -128,6 +133,7 @@ public final class FeatureLevel {
 
     private static boolean isAboutPartitionsApart(Message message) {
         return message instanceof MetadataMessage.PushPieces
+                || message instanceof AdminCall(var _, AdminRequest.DescribeShards _)
                 || message instanceof MetadataMessage.FindGroup
                 || message instanceof MetadataMessage.GroupFound
                 || message instanceof MetadataMessage.CompareRoutes
@@ -159,7 +165,10 @@ public final class FeatureLevel {
 
     private static boolean isAboutStreams(AdminRequest request) {
         return switch (request) {
-            case AdminRequest.DescribeStream _, AdminRequest.ListStreams _ -> true;
+            case AdminRequest.DescribeStream _,
+                    AdminRequest.DescribeShards _,
+                    AdminRequest.ListStreams _ ->
+                    true;
             case AdminRequest.CreateTable create -> create.table().settings().stream() != null;
             case AdminRequest.UpdateTable update -> isAboutStreams(update.change());
             case AdminRequest.DeleteTable _,
@@ -181,6 +190,7 @@ public final class FeatureLevel {
     public static AdminResponse answerOfOlder(AdminRequest request) {
         return switch (request) {
             case AdminRequest.ListStreams _ -> new AdminResponse.StreamNames(List.of(), false);
+            case AdminRequest.DescribeShards _ -> WHOLE_STREAMS_ONLY;
             case AdminRequest.DescribeStream _ ->
                     new AdminResponse.Failed(
                             new ApiError.ResourceNotFound(

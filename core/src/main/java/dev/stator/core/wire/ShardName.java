@@ -1,9 +1,21 @@
 package dev.stator.core.wire;
 
+import java.util.Comparator;
+
 /**
  * Names a shard within its stream.
  *
  * @param openedAtMillis since 1970
  * @param groupId of the partition that it is of
  */
-public record ShardName(long openedAtMillis, long groupId) {}
+public record ShardName(long openedAtMillis, long groupId) {
+    /** The order of the ids of shards, in which none comes before its parent. */
+    public static final Comparator<ShardName> ORDER =
+            Comparator.comparingLong(ShardName::openedAtMillis)
+                    .thenComparingLong(name -> inId(name.groupId()));
+
+    /** As much of a group as the id of a shard holds. */
+    public static long inId(long groupId) {
+        return groupId & 0xFFFF_FFFFL;
+    }
+}

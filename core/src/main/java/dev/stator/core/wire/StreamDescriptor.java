@@ -5,12 +5,18 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * A stream of a table, or of one that is no more.
  *
- * @param table as it is or was, with the partitions that the shards of the stream are of
+ * @param table as it is or was, with the partitions that the shards of the stream are of, or
+ *     {@linkplain #narrowedTo some of them}
  * @param stream as it was made; not enabled once it was disabled, or the table deleted
  * @param createdAtMillis since 1970
  * @param bounds of the shards of each partition, in their order; empty until all partitions know
@@ -49,6 +55,71 @@ public record StreamDescriptor(
             shards.addAll(bounds.get(i).shardsOf(partition));
         }
         return shards;
+    }
+
+    /**
+     * The same with the partitions that the chosen shards are of, and with one more that shows
+     * whether any shard is open.
+     */
+    public StreamDescriptor narrowedTo(ShardChoice choice) {
+        SortedSet<Integer> kept =
+                switch (choice) {
+                    case ShardChoice.OfGroup(long groupId) -> positionsOf(groupId);
+                    case ShardChoice.First first -> positionsOf(first);
+                };
+        if (!bounds.isEmpty()) {
+            kept.add(
+                    IntStream.range(0, bounds.size())
+                            .filter(i -> bounds.get(i).isOpen())
+                            .findFirst()
+                            .orElse(0));
+        }
+        return new StreamDescriptor(
+                table.outline().withPartitions(kept.stream().map(table.partitions()::get).toList()),
+                stream,
+                createdAtMillis,
+                kept.stream().map(bounds::get).toList());
+    }
+
+    private SortedSet<Integer> positionsOf(long groupId) {
+        SortedSet<Integer> positions = new TreeSet<>();
+        for (int i = 0; i < bounds.size(); i++) {
+            if (ShardName.inId(table.partitions().get(i).groupId()) == ShardName.inId(groupId)) {
+                positions.add(i);
+            }
+        }
+        return positions;
+    }
+
+    private SortedSet<Integer> positionsOf(ShardChoice.First choice) {
+        NavigableMap<ShardName, Integer> first = new TreeMap<>(ShardName.ORDER);
+        for (int i = 0; i < bounds.size(); i++) {
+            for (StreamShard shard : bounds.get(i).shardsOf(table.partitions().get(i))) {
+                if (isAmong(choice, shard)) {
+                    first.put(shard.name(), i);
+                }
+                if (first.size() > choice.count()) {
+                    first.pollLastEntry();
+                }
+            }
+        }
+        return new TreeSet<>(first.values());
+    }
+
+    private static boolean isAmong(ShardChoice.First choice, StreamShard shard) {
+        boolean isBehind =
+                choice.after()
+                        .map(after -> ShardName.ORDER.compare(shard.name(), after) > 0)
+                        .orElse(true);
+        boolean isChild =
+                choice.parent()
+                        .map(wanted ->
+                                shard.parent()
+                                        .filter(parent ->
+                                                ShardName.ORDER.compare(parent, wanted) == 0)
+                                        .isPresent())
+                        .orElse(true);
+        return isBehind && isChild;
     }
 
     /** Whether every partition has the one shard that it began with. */

@@ -7,6 +7,7 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongFunction;
 
 /** The parts of messages and entries that are about streams. */
@@ -21,6 +22,9 @@ public final class StreamFields {
 
     /** No origin, no opening, and the end. */
     private static final int LINE_BYTES_MIN = 3;
+
+    private static final int OF_GROUP = 1;
+    private static final int FIRST = 2;
 
     private StreamFields() {}
 
@@ -41,6 +45,46 @@ public final class StreamFields {
 
     static StreamName readName(BinaryReader reader) {
         return new StreamName(reader.readString(), reader.readString());
+    }
+
+    static void write(BinaryWriter writer, ShardChoice choice) {
+        switch (choice) {
+            case ShardChoice.OfGroup(long groupId) -> {
+                writer.writeByte(OF_GROUP);
+                writer.writeVarint(groupId);
+            }
+            case ShardChoice.First(int count, var after, var parent) -> {
+                writer.writeByte(FIRST);
+                writer.writeVarint(count);
+                writeShard(writer, after);
+                writeShard(writer, parent);
+            }
+        }
+    }
+
+    static ShardChoice readChoice(BinaryReader reader) {
+        int kind = reader.readByte();
+        return switch (kind) {
+            case OF_GROUP -> new ShardChoice.OfGroup(reader.readVarint());
+            case FIRST ->
+                    new ShardChoice.First(
+                            reader.readVarint32(), readShard(reader), readShard(reader));
+            default -> throw Fields.unknown("choice of shards", kind);
+        };
+    }
+
+    private static void writeShard(BinaryWriter writer, Optional<ShardName> shard) {
+        Fields.writeOptional(
+                writer,
+                shard,
+                (out, name) -> {
+                    out.writeVarint(name.openedAtMillis());
+                    out.writeVarint(name.groupId());
+                });
+    }
+
+    private static Optional<ShardName> readShard(BinaryReader reader) {
+        return Fields.readOptional(reader, in -> new ShardName(in.readVarint(), in.readVarint()));
     }
 
     static void write(BinaryWriter writer, StreamViewType viewType) {
@@ -113,13 +157,7 @@ public final class StreamFields {
     }
 
     private static void write(BinaryWriter writer, ShardLine line) {
-        Fields.writeOptional(
-                writer,
-                line.origin(),
-                (out, name) -> {
-                    out.writeVarint(name.openedAtMillis());
-                    out.writeVarint(name.groupId());
-                });
+        writeShard(writer, line.origin());
         Fields.writeList(
                 writer,
                 line.openings(),
@@ -132,7 +170,7 @@ public final class StreamFields {
 
     private static ShardLine readLine(BinaryReader reader) {
         return new ShardLine(
-                Fields.readOptional(reader, in -> new ShardName(in.readVarint(), in.readVarint())),
+                readShard(reader),
                 Fields.readList(
                         reader, 2, in -> new ShardLine.Opening(in.readVarint(), in.readVarint())),
                 reader.readVarint());

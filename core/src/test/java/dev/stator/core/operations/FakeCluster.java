@@ -14,6 +14,7 @@ import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.TableContents;
@@ -67,6 +68,9 @@ final class FakeCluster {
 
     final FakeTransactions transactions = new FakeTransactions();
     final FakeStreams streams = new FakeStreams();
+
+    /** Whether the control plane is of a version below feature level 6. */
+    boolean isOlder;
 
     /** Keys whose partition can not be reached. */
     final Set<PlacementKey> unreachable = new HashSet<>();
@@ -510,6 +514,14 @@ final class FakeCluster {
                                 Optional<String> startAfter,
                                 int limit) ->
                         list(startAfter, limit);
+                case AdminRequest.DescribeShards _ when isOlder ->
+                        FeatureLevel.answerOfOlder(request);
+                case AdminRequest.DescribeShards(String account, var stream, var choice) -> {
+                    AdminResponse whole = streams.describe(stream);
+                    yield whole instanceof AdminResponse.Stream(var found)
+                            ? new AdminResponse.Stream(found.narrowedTo(choice))
+                            : whole;
+                }
                 case AdminRequest.DescribeStream(String account, var stream) ->
                         streams.describe(stream);
                 case AdminRequest.ListStreams(

@@ -183,6 +183,15 @@ class StreamsTest {
     }
 
     @Test
+    void aControlPlaneOfAnOlderVersionIsAskedForTheWholeStream() {
+        String arn = create(StreamViewType.KEYS_ONLY);
+        put("a", "k");
+        cluster.isOlder = true;
+
+        assertThat(records(arn)).hasSize(1);
+    }
+
+    @Test
     void pagesFollowEachOtherWithoutTheControlPlane() {
         String arn = create(StreamViewType.KEYS_ONLY);
         for (int i = 0; i < 5; i++) {

@@ -121,7 +121,8 @@ public final class ControlRunner implements EventLoop.Owner {
     }
 
     /** All tables that MemDS knows, told between other tasks. */
-    public CompletableFuture<List<TableDescriptor>> tables(Predicate<TableDescriptor> needsPartitions) {
+    public CompletableFuture<List<TableDescriptor>> tables(
+            Predicate<TableDescriptor> needsPartitions) {
         CompletableFuture<List<TableDescriptor>> told = new CompletableFuture<>();
         loop.execute(() -> told.complete(memDs.tables(needsPartitions)));
         return told;

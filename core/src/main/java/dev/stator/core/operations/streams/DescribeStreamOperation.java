@@ -8,7 +8,9 @@ import dev.stator.core.operations.api.StreamDescription.Status;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.tables.TableDescriptions;
+import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.ShardLine;
+import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
@@ -38,8 +40,20 @@ public final class DescribeStreamOperation {
         StreamLookup.find(
                 context,
                 operation.name,
+                operation.choice(),
                 Messages.RESOURCE_NOT_FOUND + ": Stream: " + request.streamArn() + " not found",
                 operation::answer);
+    }
+
+    /** One more than fit, to know whether there are more. */
+    private ShardChoice choice() {
+        Optional<ShardName> parent = request.childrenOf().flatMap(ShardIds::parse);
+        return request.childrenOf().isPresent() && parent.isEmpty()
+                ? ShardChoice.NONE
+                : new ShardChoice.First(
+                        request.limit() + 1,
+                        request.exclusiveStartShardId().flatMap(ShardIds::floor),
+                        parent);
     }
 
     private void answer(StreamDescriptor stream) {

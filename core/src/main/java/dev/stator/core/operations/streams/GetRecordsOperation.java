@@ -11,6 +11,7 @@ import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.ShardEnded;
+import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.model.error.ApiError;
@@ -91,7 +92,11 @@ public final class GetRecordsOperation {
 
     private void askControlPlane() {
         StreamLookup.find(
-                context, iterator.stream(), StreamLookup.NO_SUCH_STREAM, this::readStream);
+                context,
+                iterator.stream(),
+                new ShardChoice.OfGroup(iterator.place().groupId()),
+                StreamLookup.NO_SUCH_STREAM,
+                this::readStream);
     }
 
     private void readStream(StreamDescriptor stream) {

@@ -9,6 +9,7 @@ import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.ShardEnded;
+import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
@@ -39,8 +40,12 @@ public final class GetShardIteratorOperation {
     public static void start(GetShardIteratorRequest request, OperationContext context) {
         GetShardIteratorOperation operation = new GetShardIteratorOperation(request, context);
         operation.checkMembers();
+        ShardChoice choice =
+                ShardIds.parse(request.shardId())
+                        .<ShardChoice>map(shard -> new ShardChoice.OfGroup(shard.groupId()))
+                        .orElse(ShardChoice.NONE);
         StreamLookup.find(
-                context, operation.name, StreamLookup.NO_SUCH_STREAM, operation::findShard);
+                context, operation.name, choice, StreamLookup.NO_SUCH_STREAM, operation::findShard);
     }
 
     private void checkMembers() {

@@ -4,6 +4,8 @@ import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiError;
@@ -18,25 +20,40 @@ final class StreamLookup {
     private StreamLookup() {}
 
     /**
-     * Goes on with the stream; any error ends the operation.
+     * Goes on with the stream, which has the chosen shards at least; any error ends the operation.
      *
      * @param notFound what to say where there is no such stream
      */
     static void find(
             OperationContext context,
             StreamName stream,
+            ShardChoice choice,
             String notFound,
             Consumer<StreamDescriptor> then) {
+        Consumer<AdminResponse> answered = answered(context, notFound, then);
         context.callAdmin(
-                new AdminRequest.DescribeStream(context.accountId(), stream),
+                new AdminRequest.DescribeShards(context.accountId(), stream, choice),
                 response -> {
-                    switch (response) {
-                        case AdminResponse.Stream(StreamDescriptor found) -> then.accept(found);
-                        case AdminResponse.Failed(ApiError.ResourceNotFound _) ->
-                                context.fail(new ApiError.ResourceNotFound(notFound));
-                        case AdminResponse.Failed(ApiError error) -> context.fail(error);
-                        default -> ControlPlane.unexpected(context, response);
+                    if (response.equals(FeatureLevel.WHOLE_STREAMS_ONLY)) {
+                        context.callAdmin(
+                                new AdminRequest.DescribeStream(context.accountId(), stream),
+                                answered);
+                    } else {
+                        answered.accept(response);
                     }
                 });
+    }
+
+    private static Consumer<AdminResponse> answered(
+            OperationContext context, String notFound, Consumer<StreamDescriptor> then) {
+        return response -> {
+            switch (response) {
+                case AdminResponse.Stream(StreamDescriptor found) -> then.accept(found);
+                case AdminResponse.Failed(ApiError.ResourceNotFound _) ->
+                        context.fail(new ApiError.ResourceNotFound(notFound));
+                case AdminResponse.Failed(ApiError error) -> context.fail(error);
+                default -> ControlPlane.unexpected(context, response);
+            }
+        };
     }
 }

@@ -1,0 +1,22 @@
+package dev.stator.core.wire;
+
+import dev.stator.replication.GroupId;
+import java.util.Optional;
+
+/** The shards of a stream that a request is about. */
+public sealed interface ShardChoice {
+    /** Of no partition: no table has the system group. */
+    ShardChoice NONE = new OfGroup(GroupId.SYSTEM.value());
+
+    /** Those of one partition. */
+    record OfGroup(long groupId) implements ShardChoice {}
+
+    /**
+     * The first ones in the order of their ids.
+     *
+     * @param after those behind this one
+     * @param parent those that go on from this one
+     */
+    record First(int count, Optional<ShardName> after, Optional<ShardName> parent)
+            implements ShardChoice {}
+}

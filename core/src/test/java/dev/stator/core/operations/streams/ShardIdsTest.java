@@ -1,0 +1,89 @@
+package dev.stator.core.operations.streams;
+
+import static dev.stator.core.metadata.SampleTables.active;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.wire.ShardChoice;
+import dev.stator.core.wire.ShardLine;
+import dev.stator.core.wire.ShardName;
+import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamDescriptor;
+import dev.stator.core.wire.StreamShard;
+import dev.stator.model.table.StreamViewType;
+import dev.stator.model.table.TableSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A stream that is narrowed to a choice of shards gives the page that the whole one gives. */
+class ShardIdsTest {
+    private static final int PAGE = 10;
+
+    /** Of 300 partitions with up to three shards each; that of the last one alone is open. */
+    private static final StreamDescriptor WHOLE = stream();
+
+    private static StreamDescriptor stream() {
+        List<ShardLine> lines = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            long untilLsn = i == 299 ? StreamBounds.OPEN : 99;
+            ShardLine line = ShardLine.first(new StreamBounds("1", 1, untilLsn), 1_000);
+            for (int later = 1; later <= i % 3; later++) {
+                line =
+                        line.with(
+                                new StreamBounds("1", 1 + later, untilLsn), 2_000L * later - i % 7);
+            }
+            lines.add(line);
+        }
+        TableSettings.Stream settings =
+                new TableSettings.Stream(false, StreamViewType.KEYS_ONLY, "1");
+        return new StreamDescriptor(active("orders", 7, 300), settings, 1_000, lines);
+    }
+
+    private static List<StreamShard> page(StreamDescriptor stream, String after) {
+        return ShardIds.ordered(stream).stream()
+                .filter(shard -> ShardIds.of(shard.name()).compareTo(after) > 0)
+                .limit(PAGE)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "a",
+                "z",
+                "shardId-00000000000000001000-000002bc",
+                "shardId-00000000000000001000-000003e5",
+                "shardId-00000000000000001000-000003",
+                "shardId-00000000000000001997",
+                "shardId-00000000000000001997-zzz",
+                "shardId-99999999999999999999-00000000"
+            })
+    void aPageBeginsBehindAnyText(String after) {
+        StreamDescriptor narrowed =
+                WHOLE.narrowedTo(
+                        new ShardChoice.First(PAGE, ShardIds.floor(after), Optional.empty()));
+
+        assertThat(page(narrowed, after)).isEqualTo(page(WHOLE, after));
+        assertThat(narrowed.bounds())
+                .hasSizeLessThanOrEqualTo(PAGE + 1)
+                .anyMatch(ShardLine::isOpen);
+    }
+
+    @Test
+    void aShardAndItsChildrenAreFoundByItsId() {
+        String id = "shardId-00000000000000001000-000002c0";
+        ShardName name = ShardIds.parse(id).orElseThrow();
+
+        StreamDescriptor one = WHOLE.narrowedTo(new ShardChoice.OfGroup(name.groupId()));
+        StreamDescriptor children =
+                WHOLE.narrowedTo(new ShardChoice.First(PAGE, Optional.empty(), Optional.of(name)));
+
+        assertThat(ShardIds.find(one, id)).isPresent().isEqualTo(ShardIds.find(WHOLE, id));
+        assertThat(one.bounds()).hasSize(2);
+        assertThat(children).isEqualTo(one);
+    }
+}
