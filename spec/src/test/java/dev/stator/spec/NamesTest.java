@@ -31,7 +31,8 @@ class NamesTest {
                     "dev.stator.core.partition.",
                     "dev.stator.core.transactions.",
                     "dev.stator.core.metadata.",
-                    "dev.stator.core.autoadmin.");
+                    "dev.stator.core.autoadmin.",
+                    "dev.stator.core.wire.");
     private static final List<String> MODULES =
             List.of(
                     "Replication",
@@ -39,6 +40,7 @@ class NamesTest {
                     "Reconfiguration",
                     "Refilling",
                     "Copying",
+                    "Splitting",
                     "Transactions",
                     "Metadata");
 
