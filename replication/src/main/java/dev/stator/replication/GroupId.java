@@ -9,7 +9,7 @@ public record GroupId(long value) implements Comparable<GroupId> {
     public static final GroupId SYSTEM = new GroupId(1);
 
     /** The number of a node's shards divides this. */
-    private static final int SHARDS_MAX = 16;
+    public static final int SHARDS_MAX = 16;
 
     /** Which of so many shards of a node has the group. */
     public int shard(int shards) {

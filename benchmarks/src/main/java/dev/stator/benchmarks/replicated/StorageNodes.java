@@ -102,7 +102,7 @@ final class StorageNodes implements Contender, LocalTransport.RouterSide {
         for (int i = 0; i < files.size(); i++) {
             cluster.add(new ClusterNode(files.get(i).nodeId(), EmbeddedConfig.ZONES.get(i)));
         }
-        List<LoopThread> threads = LoopThread.forNodesOfOneProcess();
+        List<LoopThread> threads = LoopThread.forNodesOfOneProcess(1);
         for (int i = 0; i < files.size(); i++) {
             LoopThread thread = threads.get(i % threads.size());
             NodeRuntime node =

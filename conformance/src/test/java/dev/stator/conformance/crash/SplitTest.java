@@ -54,6 +54,7 @@ class SplitTest {
         ThreeProcesses cluster =
                 new ThreeProcesses(
                         directory,
+                        "-Dstator.shards=2",
                         "-Dstator.split.writesPerSecond=10",
                         "-Dstator.split.windowMillis=400");
         try (DynamoDbClient client = cluster.client("beta")) {

@@ -5,16 +5,32 @@ import dev.stator.server.config.NodeConfig;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.runtime.SplitProperties;
+import dev.stator.server.runtime.StreamProperties;
 
 /** Starts clusters: all nodes in this process, or this process as one node. */
 public final class ClusterLauncher implements ServerLauncher {
     @Override
     public RunningServer start(EmbeddedConfig config) throws StartException, InterruptedException {
+        checkProperties();
         return new EmbeddedCluster(config);
     }
 
     @Override
     public RunningServer start(NodeConfig config) throws StartException, InterruptedException {
+        checkProperties();
         return new NodeProcess(config);
+    }
+
+    /** Before anything is opened. */
+    private static void checkProperties() throws StartException {
+        try {
+            ShardCount.ofNode();
+            SplitProperties.limits();
+            StreamProperties.periods();
+        } catch (IllegalArgumentException e) {
+            throw new StartException(new StartFailure.Other("-D" + e.getMessage()));
+        }
     }
 }

@@ -103,21 +103,23 @@ final class EmbeddedCluster implements RunningServer {
 
     /** All routers there are see a change of tables when a MemDS node confirms it. */
     private EmbeddedNodes.Shared shared(Routers routers) {
+        int shards = ShardCount.ofEmbedded(Runtime.getRuntime().availableProcessors());
         return new EmbeddedNodes.Shared(
                 transport,
                 new RouterCaches(routers::tablesChanged, 0),
                 new IndexProgress(),
-                nodeThreads());
+                nodeThreads(shards),
+                shards);
     }
 
     /**
      * Threads for the nodes beside those of HTTP, which take half of the processors; where HTTP has
      * one thread alone, it runs the nodes too.
      */
-    private List<? extends LoopHost> nodeThreads() {
+    private List<? extends LoopHost> nodeThreads(int shards) {
         List<LoopHost> ofHttp = http.threads();
         List<? extends LoopHost> threads =
-                ofHttp.size() == 1 ? ofHttp : LoopThread.forNodesOfOneProcess();
+                ofHttp.size() == 1 ? ofHttp : LoopThread.forNodesOfOneProcess(shards);
         return threads.stream().map(thread -> thread.withClock(clock)).toList();
     }
 

@@ -19,6 +19,7 @@ import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,19 +42,21 @@ import org.slf4j.LoggerFactory;
  */
 final class EmbeddedNodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNodes.class);
-    private static final int SHARDS = 1;
+
     private static final long LOOK_FOR_ROOM_MILLIS = 500;
 
     /**
      * What the nodes share.
      *
      * @param threads for their loops, taken in turn
+     * @param shards of each node
      */
     record Shared(
             LocalTransport transport,
             RouterCaches caches,
             IndexProgress indexes,
-            List<? extends LoopHost> threads) {}
+            List<? extends LoopHost> threads,
+            int shards) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -164,14 +168,22 @@ final class EmbeddedNodes implements AutoCloseable {
 
     private NodeRuntime open(Genesis.Founder member, NodeFiles files) throws IOException {
         List<ClusterNode> cluster = genesis.nodes();
-        LoopHost thread =
-                shared.threads().get(genesis.members().indexOf(member) % shared.threads().size());
+        // MemDS and auto-admin come last, and so share the thread of the first shard.
+        int first = genesis.members().indexOf(member) * shared.shards();
+        Iterator<? extends LoopHost> threads =
+                IntStream.rangeClosed(0, shared.shards())
+                        .mapToObj(loop ->
+                                shared.threads()
+                                        .get(
+                                                (first + loop % shared.shards())
+                                                        % shared.threads().size()))
+                        .iterator();
         NodePlan plan =
                 new NodePlan(
                         "node-" + member.name(),
                         member.node(),
                         cluster,
-                        SHARDS,
+                        shared.shards(),
                         Timing.DEFAULT,
                         shared.caches(),
                         Optional.of(shared.indexes()),
@@ -179,7 +191,11 @@ final class EmbeddedNodes implements AutoCloseable {
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(
-                plan, files, shared.transport(), _ -> thread, cause -> stopped(member, cause));
+                plan,
+                files,
+                shared.transport(),
+                _ -> threads.next(),
+                cause -> stopped(member, cause));
     }
 
     /** By a thread of the node. */

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 /** One node of a cluster of processes: this process. */
 final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
-    private static final int SHARDS = 1;
+    private final int shards = ShardCount.ofNode();
     private static final int RPC_LOOPS = 1;
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
@@ -117,7 +117,8 @@ final class NodeProcess implements RunningServer {
                 new AnnouncedLevels(offeredLevel(files), files.featureLevel(), this::raise);
         RpcTransport transport =
                 new RpcTransport(
-                        new RpcTransport.Place(genesis.clusterId(), self, files.runs(), levels),
+                        new RpcTransport.Place(
+                                genesis.clusterId(), self, files.runs(), levels, shards),
                         addresses.others(nodes.present(), self),
                         new RpcTransport.Io(group, security.tls(), clocks),
                         envelope -> deliver(envelope, 0),
@@ -141,6 +142,7 @@ final class NodeProcess implements RunningServer {
         node = Optional.of(runtime);
         runtime.raise(levels.inForce()); // It may have been heard before there was a node.
         nodes.follow(present -> know(present, self, addresses));
+        rpc.hasShards(shards);
         rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
         runtime.start();
         ClusterNode place = ClusterJoin.self(config, files).inRack(config.self().rack());
@@ -175,7 +177,7 @@ final class NodeProcess implements RunningServer {
                                 config.name(),
                                 files.nodeId(),
                                 genesis.nodes(),
-                                SHARDS,
+                                shards,
                                 Timing.DEFAULT,
                                 new RouterCaches(
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS))

@@ -19,12 +19,17 @@ sealed interface Greeting {
     int MESSAGES = 1;
     int FORMATION = 2;
 
+    /** As {@link #MESSAGES}, and the number of shards, which is not one. */
+    int MESSAGES_OF_SHARDS = 3;
+
     /**
      * Messages of a formed cluster follow.
      *
      * @param runs of the sender, by which it is told whether its directory is what it was
+     * @param shards of the sender: leases are between the same shards of two nodes
      */
-    record Messages(UUID cluster, NodeId from, NodeId to, RunHistory runs) implements Greeting {}
+    record Messages(UUID cluster, NodeId from, NodeId to, RunHistory runs, int shards)
+            implements Greeting {}
 
     /** One hello follows, from a node that may belong to no cluster yet. */
     record Formation() implements Greeting {}
@@ -34,13 +39,16 @@ sealed interface Greeting {
         out.writeFixed32(MAGIC);
         out.writeByte(VERSION);
         switch (this) {
-            case Messages(UUID cluster, NodeId from, NodeId to, RunHistory runs) -> {
-                out.writeByte(MESSAGES);
+            case Messages(UUID cluster, NodeId from, NodeId to, RunHistory runs, int shards) -> {
+                out.writeByte(shards == 1 ? MESSAGES : MESSAGES_OF_SHARDS);
                 out.writeFixed64(cluster.getMostSignificantBits());
                 out.writeFixed64(cluster.getLeastSignificantBits());
                 write(out, from);
                 write(out, to);
                 out.writeBytes(runs.encode());
+                if (shards != 1) {
+                    out.writeVarint(shards);
+                }
             }
             case Formation() -> out.writeByte(FORMATION);
         }
@@ -66,12 +74,13 @@ sealed interface Greeting {
         int kind = in.readByte();
         Greeting greeting =
                 switch (kind) {
-                    case MESSAGES ->
+                    case MESSAGES, MESSAGES_OF_SHARDS ->
                             new Messages(
                                     new UUID(in.readFixed64(), in.readFixed64()),
                                     readNode(in),
                                     readNode(in),
-                                    readRuns(in));
+                                    readRuns(in),
+                                    kind == MESSAGES ? 1 : in.readVarint32());
                     case FORMATION -> new Formation();
                     default ->
                             throw new MalformedEncodingException(

@@ -64,6 +64,7 @@ public final class RpcServer implements AutoCloseable {
     private final WallClocks clocks;
     private final Channel listener;
     private volatile @Nullable Membership membership;
+    private volatile int shards = 1;
     private volatile Consumer<byte[]> onHello = hello -> {};
 
     /** Which cluster this node belongs to, and who takes the messages that are for it. */
@@ -164,6 +165,11 @@ public final class RpcServer implements AutoCloseable {
             ObjIntConsumer<Envelope> receiver,
             AnnouncedLevels levels) {
         membership = new Membership(cluster, self, admission, receiver, levels);
+    }
+
+    /** How many shards this node has, where that is not one; before it takes messages. */
+    public void hasShards(int count) {
+        shards = count;
     }
 
     private final class Inbound extends SimpleChannelInboundHandler<Frame> {
@@ -320,6 +326,13 @@ public final class RpcServer implements AutoCloseable {
                 } else if (!own.cluster().equals(messages.cluster())
                         || !own.self().equals(messages.to())) {
                     refuse(ctx, messages, own);
+                } else if (messages.shards() != shards) {
+                    refuse(
+                            ctx,
+                            Frames.REFUSED,
+                            messages.from(),
+                            "the nodes have %d and %d shards: give all the same -Dstator.shards"
+                                    .formatted(messages.shards(), shards));
                 } else {
                     askAdmission(ctx, messages, own);
                 }

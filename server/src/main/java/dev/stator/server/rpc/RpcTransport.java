@@ -38,10 +38,11 @@ public final class RpcTransport implements Transport, AutoCloseable {
     private volatile SequencedMap<NodeId, RpcPeer> former = new LinkedHashMap<>();
 
     /** The node that sends, its cluster, and its runs. */
-    public record Place(UUID cluster, NodeId self, RunHistory runs, AnnouncedLevels levels) {
+    public record Place(
+            UUID cluster, NodeId self, RunHistory runs, AnnouncedLevels levels, int shards) {
         /** Of a node that is nowhere told of feature levels. */
         public Place(UUID cluster, NodeId self, RunHistory runs) {
-            this(cluster, self, runs, new AnnouncedLevels());
+            this(cluster, self, runs, new AnnouncedLevels(), 1);
         }
     }
 
@@ -133,7 +134,9 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     private RpcPeer peer(NodeId node, List<InetSocketAddress> addresses) {
-        byte[] greeting = new Greeting.Messages(place.cluster(), self, node, place.runs()).encode();
+        byte[] greeting =
+                new Greeting.Messages(place.cluster(), self, node, place.runs(), place.shards())
+                        .encode();
         return new RpcPeer(
                 addresses,
                 new RpcPeer.Opening(node, greeting, levels),

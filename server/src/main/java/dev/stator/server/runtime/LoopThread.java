@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
  * processors only take turns anyway.
  */
 public final class LoopThread implements LoopHost {
-    /**
-     * Threads that the loops of the three nodes of one process share at most: one for each node.
-     */
-    private static final int THREADS_OF_ONE_PROCESS_MAX = 3;
+    private static final int NODES_OF_ONE_PROCESS = 3;
 
     private final String name;
     private final LoopRound loops = new LoopRound();
@@ -32,10 +29,10 @@ public final class LoopThread implements LoopHost {
      * The threads for the nodes of one process: half of the processors are left to HTTP, the logs,
      * and the stores.
      */
-    public static List<LoopThread> forNodesOfOneProcess() {
+    public static List<LoopThread> forNodesOfOneProcess(int shardsOfEach) {
         int half = Runtime.getRuntime().availableProcessors() / 2;
         List<LoopThread> threads = new ArrayList<>();
-        for (int i = 0; i < Math.clamp(half, 1, THREADS_OF_ONE_PROCESS_MAX); i++) {
+        for (int i = 0; i < Math.clamp(half, 1, NODES_OF_ONE_PROCESS * shardsOfEach); i++) {
             threads.add(new LoopThread("nodes-" + i));
         }
         return threads;

@@ -7,10 +7,10 @@ import java.util.concurrent.TimeUnit;
  * From where on partitions are split. {@code -Dstator.split.sizeBytes}, {@code
  * -Dstator.split.writesPerSecond} and {@code -Dstator.split.windowMillis} set it.
  */
-final class SplitProperties {
+public final class SplitProperties {
     private SplitProperties() {}
 
-    static SplitLimits limits() {
+    public static SplitLimits limits() {
         SplitLimits usual = SplitLimits.DEFAULT;
         return new SplitLimits(
                 number("stator.split.sizeBytes", usual.sizeBytes()),

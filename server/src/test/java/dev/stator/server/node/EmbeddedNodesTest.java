@@ -23,7 +23,8 @@ class EmbeddedNodesTest {
                         new LocalTransport(),
                         RouterCaches.ELSEWHERE,
                         new IndexProgress(),
-                        LoopThread.forNodesOfOneProcess());
+                        LoopThread.forNodesOfOneProcess(2),
+                        2);
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

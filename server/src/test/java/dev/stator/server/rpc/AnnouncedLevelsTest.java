@@ -69,7 +69,8 @@ class AnnouncedLevelsTest {
                 two);
         RpcTransport transport =
                 new RpcTransport(
-                        new RpcTransport.Place(CLUSTER, ONE, new RunHistory(1, List.of(1L)), one),
+                        new RpcTransport.Place(
+                                CLUSTER, ONE, new RunHistory(1, List.of(1L)), one, 1),
                         Map.of(TWO, List.of(server.address())),
                         new RpcTransport.Io(group, Optional.empty(), new WallClocks()),
                         received::add,

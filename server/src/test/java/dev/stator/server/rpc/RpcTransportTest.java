@@ -295,6 +295,20 @@ class RpcTransportTest {
     }
 
     @Test
+    void noMessageReachesANodeWithAnotherNumberOfShards() throws IOException {
+        RpcServer server = server(ANY_PORT, CLUSTER, TWO);
+        server.hasShards(2);
+        RpcTransport transport = transport(server.address(), PATIENT);
+
+        await().during(300, TimeUnit.MILLISECONDS)
+                .until(() -> {
+                    transport.send(message(1));
+                    return received.isEmpty();
+                });
+        assertThat(undelivered).isNotEmpty();
+    }
+
+    @Test
     void aNodeThatHasForgottenRunsOfItselfIsToldSoAndNotHeard() throws IOException {
         RpcTransport transport =
                 transport(
@@ -450,7 +464,7 @@ class RpcTransportTest {
     }
 
     private static byte[] greeting() {
-        return frame(Frames.WHOLE, new Greeting.Messages(CLUSTER, ONE, TWO, RUNS).encode());
+        return frame(Frames.WHOLE, new Greeting.Messages(CLUSTER, ONE, TWO, RUNS, 1).encode());
     }
 
     private static byte[] concat(byte[]... pieces) {
@@ -478,7 +492,7 @@ class RpcTransportTest {
         expectClosed(server, frame(Frames.WHOLE, otherVersion));
         expectClosed(
                 server,
-                frame(Frames.PART, new Greeting.Messages(CLUSTER, ONE, TWO, RUNS).encode()));
+                frame(Frames.PART, new Greeting.Messages(CLUSTER, ONE, TWO, RUNS, 1).encode()));
         expectClosed(server, new byte[] {-1, -1, -1, -1, 0, 0, 0, 0, 0});
         expectClosed(server, new byte[] {1, 0, 0, 0, 0, 0, 0, 0, 0});
         expectClosed(server, concat(greeting(), wrongChecksum));
