@@ -23,6 +23,11 @@ final class ReplicaDropping {
     private final Tenure tenure;
     private final SortedSet<GroupReplica> remaining;
     private final SortedMap<GroupId, Integer> sizes = new TreeMap<>();
+    private final SortedMap<GroupId, Integer> left = new TreeMap<>();
+
+    /** Groups of which a quorum is left. */
+    private int quorums;
+
     private final long beganNanos;
     private long askAtNanos;
 
@@ -34,10 +39,15 @@ final class ReplicaDropping {
         for (GroupReplica replica : remaining) {
             sizes.merge(replica.group(), 1, Integer::sum);
         }
+        left.putAll(sizes);
+        quorums = sizes.size();
     }
 
     void dropped(GroupReplica replica) {
-        remaining.remove(replica);
+        if (remaining.remove(replica)) {
+            int half = sizes.getOrDefault(replica.group(), 0) / 2;
+            quorums -= left.merge(replica.group(), -1, Integer::sum) == half ? 1 : 0;
+        }
     }
 
     void ask() {
@@ -54,21 +64,9 @@ final class ReplicaDropping {
 
     /** All are gone; or, after a while, so many of each group that the rest is no quorum. */
     boolean isEnough() {
-        boolean moreMayGo =
-                remaining.stream().anyMatch(replica -> !tenure.feed().isAway(replica.node()));
-        if (moreMayGo && beganNanos + WAIT_FOR_ALL_NANOS - tenure.nowNanos() > 0) {
-            return false;
-        }
-        SortedMap<GroupId, Integer> left = new TreeMap<>();
-        for (GroupReplica replica : remaining) {
-            left.merge(replica.group(), 1, Integer::sum);
-        }
-        for (var group : left.entrySet()) {
-            int all = sizes.getOrDefault(group.getKey(), 0);
-            if (group.getValue() * 2 > all) {
-                return false;
-            }
-        }
-        return true;
+        return quorums == 0
+                && (beganNanos + WAIT_FOR_ALL_NANOS - tenure.nowNanos() <= 0
+                        || remaining.stream()
+                                .allMatch(replica -> tenure.feed().isAway(replica.node())));
     }
 }

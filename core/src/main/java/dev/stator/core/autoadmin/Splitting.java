@@ -8,6 +8,7 @@ import dev.stator.core.wire.SplitMessage.SplitDecided;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.core.wire.SplitMessage.TableView;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ final class Splitting {
         for (TableId table : tables) {
             TableRecord record = tenure.records().find(table).orElseThrow();
             record.splits().forEach(split -> ask(record, split));
-            underWay += record.splits().size();
+            underWay += (int) record.splits().stream().filter(this::hasLeader).count();
             wishes.addAll(planning.aheadOfDemand(record));
         }
         for (Wish wish : wishes) {
@@ -122,6 +123,14 @@ final class Splitting {
                 tenure.records().submit(new PlanTask(wish));
             }
         }
+    }
+
+    /** One that has none holds up no other. */
+    private boolean hasLeader(PlannedSplit split) {
+        return tenure.routes()
+                .find(split.parent())
+                .filter(route -> !tenure.feed().isAway(route.leader()))
+                .isPresent();
     }
 
     private boolean rests(GroupId group) {
@@ -144,12 +153,14 @@ final class Splitting {
                     new SplitDecided(split.parent(), split.child(), 0, "its index is gone"));
             return;
         }
+        // A stream that ends with its table does so once no router writes any more, not with this.
+        long version = record.status() == TableStatus.DELETING ? 0 : record.version();
         Optional<TableView> view =
                 place < 0
                         ? Optional.empty()
                         : Optional.of(
                                 new TableView(
-                                        record.version(),
+                                        version,
                                         record.definition(),
                                         record.streams().stream()
                                                 .flatMap(stream -> stream.openShard(place).stream())

@@ -5,6 +5,7 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.IndexMessage.DefineTable;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
@@ -57,11 +58,15 @@ final class TableDefining {
         if (askAtNanos - tenure.nowNanos() > 0) {
             return;
         }
+        boolean backfills =
+                definition.schema().globalIndexes().stream()
+                        .anyMatch(index -> index.state().status() == IndexStatus.CREATING);
         askAtNanos = tenure.nowNanos() + ASK_AGAIN_NANOS;
         for (PartitionDescriptor partition : present().table().partitions()) {
             GroupId group = new GroupId(partition.groupId());
             tenure.routes()
                     .find(group)
+                    .filter(_ -> backfills || !answers.containsKey(group))
                     .ifPresent(route ->
                             tenure.send(
                                     Address.storage(route.leader()),
@@ -73,16 +78,18 @@ final class TableDefining {
     /** All partitions know the table as it is in the record. */
     boolean isKnown() {
         TableRecord record = present();
-        return !record.mayLackPartition() && answers.size() == record.table().partitions().size();
+        return answers.size() == record.table().partitions().size() && !record.mayLackPartition();
     }
 
     /** Whether a partition that has not answered lacks the nodes to have a leader at present. */
     boolean lacksNodes() {
         for (PartitionDescriptor partition : present().table().partitions()) {
+            if (answers.containsKey(new GroupId(partition.groupId()))) {
+                continue;
+            }
             List<Member> members = Members.of(partition);
             long away = members.stream().filter(it -> tenure.feed().isAway(it.node())).count();
-            if (2 * away >= members.size()
-                    && !answers.containsKey(new GroupId(partition.groupId()))) {
+            if (2 * away >= members.size()) {
                 return true;
             }
         }

@@ -25,9 +25,13 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +75,7 @@ final class IndexFeed {
     private final long sinceLsn;
 
     private final List<FeedTarget> targets = new ArrayList<>();
+    private final NavigableMap<PlacementKey, FeedTarget> byFirstKey = new TreeMap<>();
     private boolean backfills;
     private boolean backfillIsNext;
     private State state = State.ASKING;
@@ -113,6 +118,7 @@ final class IndexFeed {
         this.itemsLsn = host.appliedLsn();
         for (PartitionDescriptor partition : index.placement().partitions()) {
             targets.add(new FeedTarget(host, partition));
+            byFirstKey.put(partition.range().from(), targets.getLast());
         }
         redefine(index);
     }
@@ -303,21 +309,25 @@ final class IndexFeed {
     }
 
     private void sendChanges(List<ChangeRecord> records) {
-        for (FeedTarget target : targets) {
-            FeedPosition position = Objects.requireNonNull(target.position());
-            List<Change> changes = new ArrayList<>();
-            for (ChangeRecord record : records) {
-                if (record.lsn() > sinceLsn && record.lsn() > position.lsn()) {
-                    addChanges(record, target.range(), changes);
+        Map<FeedTarget, List<Change>> changes = new LinkedHashMap<>();
+        for (ChangeRecord record : records) {
+            for (Change change : record.lsn() > sinceLsn ? changesOf(record) : List.<Change>of()) {
+                FeedTarget target = targetOf(change.key());
+                if (record.lsn() > Objects.requireNonNull(target.position()).lsn()) {
+                    changes.computeIfAbsent(target, _ -> new ArrayList<>()).add(change);
                 }
             }
-            if (!changes.isEmpty()) {
-                target.send(position.withLsn(pageLsn), changes);
-            }
         }
+        changes.forEach((target, own) ->
+                target.send(Objects.requireNonNull(target.position()).withLsn(pageLsn), own));
     }
 
-    private void addChanges(ChangeRecord record, KeyRange range, List<Change> changes) {
+    private FeedTarget targetOf(PlacementKey key) {
+        return Objects.requireNonNull(byFirstKey.floorEntry(key)).getValue();
+    }
+
+    private List<Change> changesOf(ChangeRecord record) {
+        List<Change> changes = new ArrayList<>();
         for (int i = 0; i < record.changes().changes().size(); i++) {
             Change change = record.changes().changes().get(i);
             Optional<Item> before = record.changes().before().get(i);
@@ -327,13 +337,14 @@ final class IndexFeed {
                             ? entries.of(item.item())
                             : Optional.empty();
             boolean moves = !oldKey.equals(entry.map(IndexEntry::key));
-            if (oldKey.isPresent() && moves && range.contains(oldKey.get())) {
+            if (oldKey.isPresent() && moves) {
                 changes.add(new Change.Delete(oldKey.get(), timestampOf(change)));
             }
-            if (entry.isPresent() && range.contains(entry.get().key())) {
+            if (entry.isPresent()) {
                 changes.add(put(entry.get(), timestampOf(change)));
             }
         }
+        return changes;
     }
 
     private static long timestampOf(Change change) {

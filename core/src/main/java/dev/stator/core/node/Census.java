@@ -58,6 +58,7 @@ final class Census {
     private @Nullable Walk walk;
     private GroupId lastWalked = START;
     private GroupId lastTold = START;
+    private GroupId lastOversized = START;
     private long nextPageNanos;
 
     Census(Scanner scanner, LongSupplier sizeBytesMax, long nowNanos) {
@@ -304,18 +305,21 @@ final class Census {
         }
     }
 
-    /** Some of the groups that are to be split for their size. */
+    /** The next of the groups that are to be split for their size. */
     List<Finding> oversized() {
-        return oversized.entrySet().stream()
-                .limit(OVERSIZED_MAX)
-                .map(each ->
-                        new Finding(
-                                each.getKey(),
-                                0,
-                                0,
-                                Verdict.SPLIT_FOR_SIZE,
-                                Optional.of(each.getValue())))
-                .toList();
+        List<Finding> told =
+                oversized.tailMap(lastOversized, false).entrySet().stream()
+                        .limit(OVERSIZED_MAX)
+                        .map(each ->
+                                new Finding(
+                                        each.getKey(),
+                                        0,
+                                        0,
+                                        Verdict.SPLIT_FOR_SIZE,
+                                        Optional.of(each.getValue())))
+                        .toList();
+        lastOversized = told.size() < OVERSIZED_MAX ? START : told.getLast().group();
+        return told;
     }
 
     /** The next slice of what was counted. For every auto-admin. */

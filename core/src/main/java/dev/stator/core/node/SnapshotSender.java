@@ -30,7 +30,7 @@ final class SnapshotSender {
     void offer(HostedReplica replica, NodeId follower) {
         Target target = new Target(replica.id(), follower);
         if (replica.appliedLsn() >= replica.group().snapshotNotBelow(follower)
-                && !shard.splits().awaitsSecondStore(replica)
+                && !shard.splits().holdsSnapshotBack(replica)
                 && !transfers.containsKey(target)
                 && transfers.size() < TRANSFERS_MAX
                 && shard.logs().hasRoom()) {

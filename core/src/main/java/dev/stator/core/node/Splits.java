@@ -147,14 +147,24 @@ final class Splits {
      * keys that it lacks, and the log that has them would be cut.
      */
     boolean awaitsSecondStore(HostedReplica parent) {
+        return uncutChild(parent).isPresent();
+    }
+
+    /** The same where a snapshot is needed: the child keeps no log for a member that is away. */
+    boolean holdsSnapshotBack(HostedReplica parent) {
+        Optional<HostedReplica> child = uncutChild(parent);
+        child.ifPresent(uncut -> uncut.leaveBehind(shard.nowNanos()));
+        return child.isPresent();
+    }
+
+    private Optional<HostedReplica> uncutChild(HostedReplica parent) {
         return parent.partition()
                 .splits()
                 .last()
                 .filter(last -> parent.group().baseLsn() < last.lsn())
                 .flatMap(last ->
                         shard.member(last.child())
-                                .filter(child -> child.group().baseLsn() <= last.lsn()))
-                .isPresent();
+                                .filter(child -> child.group().baseLsn() <= last.lsn()));
     }
 
     /** The replica gives its items up, or stops. */

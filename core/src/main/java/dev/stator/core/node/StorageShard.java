@@ -541,6 +541,7 @@ public final class StorageShard {
             checkpoints.onTick(now);
         }
         snapshots.onTick();
+        itemCache.sweep();
         reports.onTick(replicas, now);
     }
 

@@ -78,13 +78,16 @@ final class Tenants {
      */
     boolean awaitsSplit(ReplicaDescriptor child) {
         PlacementKey from = child.range().from();
-        return of(child).headMap(from, false).values().stream()
-                .anyMatch(other -> holds(other, from));
+        for (HostedReplica before : of(child).headMap(from, false).descendingMap().values()) {
+            if (holdsKeys(before)) {
+                return before.partition().descriptor().range().contains(from);
+            }
+        }
+        return false;
     }
 
-    private boolean holds(HostedReplica replica, PlacementKey key) {
-        return (replica.hasItems() || shard.splits().fills(replica))
-                && replica.partition().descriptor().range().contains(key);
+    private boolean holdsKeys(HostedReplica replica) {
+        return replica.hasItems() || shard.splits().fills(replica);
     }
 
     /** Whether a replica may take a snapshot of the partition in this state. */
@@ -104,10 +107,12 @@ final class Tenants {
             return List.of(StoreKey.rowsOf(origin.group()));
         }
         KeyRange range = origin.range();
-        for (HostedReplica before : of(origin).headMap(range.from(), false).values()) {
-            if (!before.hasItems()) {
-                shard.snapshots().receiver().giveUpPart(before, range.from());
+        for (HostedReplica before :
+                of(origin).headMap(range.from(), false).descendingMap().values()) {
+            if (holdsKeys(before)) {
+                break; // No part reaches over keys that are held.
             }
+            shard.snapshots().receiver().giveUpPart(before, range.from());
         }
         PlacementKey free = range.from();
         List<StoreRange> ranges = new ArrayList<>();

@@ -5,8 +5,10 @@ import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Bytes;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,9 @@ public final class ItemCache {
     final ArraySlots arrays = new ArraySlots();
 
     private long bytes;
+
+    /** Never iterated. */
+    private final Set<Owner> forgotten = new HashSet<>();
 
     /** The partition that an image belongs to. */
     interface Owner {
@@ -128,8 +133,12 @@ public final class ItemCache {
 
     /** The store, which has applied the log up to this LSN, was read. */
     void loaded(Owner owner, long lsn, Bytes key, @Nullable StoreValue value) {
-        put(owner, lsn, key, value);
-        trim();
+        Image known = images.get(key);
+        if (known == null
+                || known.inStore()) { // Else it is a child's, and this a late read of its parent.
+            put(owner, lsn, key, value);
+            trim();
+        }
     }
 
     private void put(Owner owner, long lsn, Bytes key, @Nullable StoreValue value) {
@@ -180,14 +189,25 @@ public final class ItemCache {
         arrays.free(image.slot);
     }
 
-    /** Forgets all of a partition, on its way to the store or not. */
+    /** All of a partition is to go with the next {@link #sweep}, on its way to the store or not. */
     void forget(Owner owner) {
+        forgotten.add(owner);
+    }
+
+    /**
+     * One walk for all partitions that have gone since the last one: a table may have thousands.
+     */
+    public void sweep() {
+        if (forgotten.isEmpty()) {
+            return;
+        }
         byAge.removeIf(image -> {
-            boolean gone = image.owner.equals(owner);
+            boolean gone = forgotten.contains(image.owner);
             if (gone) {
                 removed(image);
             }
             return gone;
         });
+        forgotten.clear();
     }
 }

@@ -93,6 +93,9 @@ public final class Splitter {
                 || (phase == Phase.DRAINING && !(request instanceof PartitionRequest.OnItem))) {
             return false;
         }
+        if (!host.holdsLease()) {
+            return false; // It is refused, unless it is an eventually consistent read.
+        }
         if (waiting.size() < Bounds.WAITING_WRITES_MAX) {
             waiting.add(new Waiting(caller, request));
         } else {
@@ -107,6 +110,10 @@ public final class Splitter {
      * @return what the log says, once it does
      */
     public Optional<SplitDecided> advance(SplitPartition order, Group group, long nowNanos) {
+        if (!waiting.isEmpty() && !host.holdsLease()) {
+            waiting.forEach(each -> host.answer(each.caller(), Refusals.NO_LEASE));
+            waiting.clear();
+        }
         if (parts.serving().appliedLsn() < proposedLsn) {
             if (partition.committedLsn() >= proposedLsn) {
                 host.hastenStore(PartitionHost.Urgency.NOW);

@@ -68,7 +68,7 @@ public sealed interface SplitMessage extends Message {
     /**
      * What auto-admin goes by.
      *
-     * @param version of the table's record
+     * @param version of the table's record; zero where the partition is to keep what it knows
      * @param shard the open one that the record has of the partition
      */
     record TableView(long version, TableDefinition definition, Optional<StreamBounds> shard) {}

@@ -2,6 +2,7 @@ package dev.stator.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.store.StoreRange;
@@ -10,6 +11,7 @@ import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CensusTest {
@@ -255,5 +258,22 @@ class CensusTest {
         assertThat(census.nextCounted().groups()).hasSize(RouteReporter.SLICE_GROUPS);
         assertThat(census.nextCounted().groups()).hasSize(1);
         assertThat(census.nextCounted().groups()).hasSize(RouteReporter.SLICE_GROUPS);
+    }
+
+    @Test
+    void aGroupThatIsTooLargeIsToBeSplitBehindHalfOfWhatItMayHave() {
+        Group group = group(7);
+        byte[] stored = StoredItem.of(item(100, 5_000), 1, ItemSize.of(item(100, 5_000))).bytes();
+        IntStream.range(0, 300)
+                .forEach(i -> store.put(StoreKey.of(1, PlacementKey.atHash(i)), stored));
+        sizeBytesMax = 200L * ItemSize.of(item(100, 5_000));
+        pass(1);
+        assertThat(census.oversized()).isEmpty();
+        pass(1);
+        assertThat(census.oversized())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.key()).contains(PlacementKey.atHash(100)));
+        census.forget(group.id);
+        assertThat(census.oversized()).isEmpty();
     }
 }

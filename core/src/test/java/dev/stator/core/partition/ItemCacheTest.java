@@ -125,6 +125,7 @@ class ItemCacheTest {
         put(cache, other, 1, 2);
         assertThat(cache.arrays.taken()).isEqualTo(2);
         cache.forget(replica);
+        cache.sweep();
         assertThat(cache.arrays.taken()).isEqualTo(1);
         assertThat(knows(cache, 1)).isFalse();
         assertThat(knows(cache, 2)).isTrue();
@@ -143,6 +144,7 @@ class ItemCacheTest {
         cache.trim();
         assertThat(knows(cache, 1)).as("not in its store yet").isTrue();
         cache.forget(replica);
+        cache.sweep();
         assertThat(knows(cache, 1)).isTrue();
     }
 
@@ -151,5 +153,13 @@ class ItemCacheTest {
         ItemCache cache = new ItemCache(Long.MAX_VALUE);
         put(cache, replica, 1, 1);
         assertThat(cache.find(other, Bytes.wrap(key(1)))).isNull();
+    }
+
+    @Test
+    void aLateReadOfTheParentLeavesWhatItsChildHasCommitted() {
+        ItemCache cache = new ItemCache(Long.MAX_VALUE);
+        put(cache, other, 1, 1);
+        cache.loaded(replica, 0, Bytes.wrap(key(1)), null);
+        assertThat(cache.find(other, Bytes.wrap(key(1)))).isNotNull();
     }
 }
