@@ -71,7 +71,7 @@ final class HostedReplica
     private boolean isVoid;
 
     private long recordsPersisted;
-    private final boolean recovered;
+
     private Heat heat;
 
     /** Whether the change log was given entries of the group in this run of the node. */
@@ -105,7 +105,7 @@ final class HostedReplica
             @Nullable RecoveredReplica durable,
             boolean recovered,
             StorePosition position) {
-        this.recovered = recovered;
+
         this.heat = new Heat(descriptor, shard.nowNanos());
         this.shard = shard;
         this.descriptor = descriptor;
@@ -185,11 +185,6 @@ final class HostedReplica
 
     boolean hasLogged() {
         return hasLogged;
-    }
-
-    /** Whether the WAL has the replica. */
-    boolean isLogged() {
-        return recovered || recordsPersisted > 0;
     }
 
     boolean hasItems() {
@@ -425,7 +420,9 @@ final class HostedReplica
     }
 
     void onRecordPersisted() {
-        recordsPersisted++;
+        if (recordsPersisted++ == 0) {
+            shard.tenants().logged(id());
+        }
     }
 
     void afterSync() {

@@ -128,7 +128,11 @@ final class IncomingSnapshot {
     private void advance() {
         Transfer of = transfer;
         SnapshotChunk chunk = of == null || busy ? null : of.waiting.get(of.begun);
-        if (of == null || chunk == null || !shard.port().storeKeepsUp() || lacksRoom()) {
+        if (of == null
+                || chunk == null
+                || !shard.tenants().mayGetRows(replica.id())
+                || !shard.port().storeKeepsUp()
+                || lacksRoom()) {
             return;
         }
         if (chunk.hasRows() && chunk.span().isPresent()) {

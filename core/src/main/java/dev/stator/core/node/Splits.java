@@ -111,7 +111,7 @@ final class Splits {
             List<RangeDelete> gone =
                     StoreKey.sharedOf(descriptor).stream().map(RangeDelete::new).toList();
             parent.apply(entry, batch -> batch.withoutChild(gone));
-        } else if (child.isLogged()) {
+        } else if (shard.tenants().mayGetRows(child.id())) {
             Invariants.check(!child.hasItems(), "a child has items while its parent has them");
             parent.apply(
                     entry,

@@ -285,6 +285,7 @@ public final class StorageShard {
         }
         HostedReplica child = HostedReplica.child(this, descriptor, lsn);
         add(child);
+        tenants.awaitsLog(group);
         child.startAsChild();
     }
 
@@ -308,7 +309,8 @@ public final class StorageShard {
         if (before == null) { // So that a start finds what is in the store before the log says so.
             before = new ReplicaRecord.Dropped(descriptor, Optional.of(ReplicaRecord.Left.NOTHING));
             dropped.put(group, before);
-            tickets.append(before, null, nowNanos);
+            tenants.awaitsLog(group);
+            tickets.append(before, () -> tenants.logged(group), nowNanos);
         }
         HostedReplica replica =
                 new HostedReplica(this, descriptor, null, false, StorePosition.NONE);

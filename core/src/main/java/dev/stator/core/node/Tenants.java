@@ -7,13 +7,16 @@ import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -37,6 +40,9 @@ final class Tenants {
     /** By the first keys of the replicas. The outer map is never iterated. */
     private final Map<Long, NavigableMap<PlacementKey, HostedReplica>> tables = new HashMap<>();
 
+    /** Groups whose first record is on its way to the WAL. Never iterated. */
+    private final Set<GroupId> unlogged = new HashSet<>();
+
     Tenants(StorageShard shard) {
         this.shard = shard;
     }
@@ -45,6 +51,19 @@ final class Tenants {
         ReplicaDescriptor origin = replica.descriptor();
         tables.computeIfAbsent(origin.tableId(), _ -> new TreeMap<>())
                 .put(origin.range().from(), replica);
+    }
+
+    /** Until {@link #logged} the replica gets no rows: a start would not know whose they are. */
+    void awaitsLog(GroupId group) {
+        unlogged.add(group);
+    }
+
+    void logged(GroupId group) {
+        unlogged.remove(group);
+    }
+
+    boolean mayGetRows(GroupId group) {
+        return !unlogged.contains(group);
     }
 
     /** Takes a replica that was dropped out of the store. */

@@ -145,6 +145,7 @@ class ReplicaLossTest extends ShardFixture {
     void whatIsWrittenAnewOfAReplicaThatHasJoinedIsTheReplica(boolean asLogReplica) {
         shard.start(Map.of(), 0);
         deliver(B, new MembershipMessage.JoinGroup(replica(B, C)));
+        shard.onLogSynced(effects.records, 0);
         deliver(B, said(new GroupMessage.Accept(LED, 20, LED, List.of(), 20, 0, 1)));
         if (asLogReplica) {
             List<Member> members = List.of(new Member(A, Member.Role.LOG));

@@ -192,6 +192,9 @@ class SplitsTest extends ShardFixture {
         assertThat(deleted(LOWER_KEY)).isTrue();
         assertThat(deleted(UPPER_KEY)).isFalse();
         beginSnapshot(CHILD, 3, SplitHistory.NONE);
+        assertThat(deleted(UPPER_KEY)).as("the WAL lacks the child").isFalse();
+        sync();
+        shard.onTick(0);
         assertThat(deleted(UPPER_KEY)).isTrue();
     }
 }
