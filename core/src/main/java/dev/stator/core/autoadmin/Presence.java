@@ -1,12 +1,12 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Which nodes are there, and how long the others have been away. */
@@ -16,6 +16,11 @@ final class Presence implements Succession.Nodes {
 
     /** Of those that are away, the ones that others stand in for. */
     private final Set<NodeId> absent = new HashSet<>();
+
+    /** The nodes that do not leave, by the list of this version. Never iterated. */
+    private final Set<NodeId> staying = new HashSet<>();
+
+    private long stayingVersion = -1;
 
     Presence(Tenure tenure) {
         this.tenure = tenure;
@@ -51,6 +56,10 @@ final class Presence implements Succession.Nodes {
         return awaySinceNanos.containsKey(node);
     }
 
+    boolean isAnyAway() {
+        return !awaySinceNanos.isEmpty();
+    }
+
     private boolean isAwayFor(NodeId node, long nanos) {
         Long since = awaySinceNanos.get(node);
         return since != null && tenure.nowNanos() - since >= nanos;
@@ -59,10 +68,20 @@ final class Presence implements Succession.Nodes {
     /** Whether a node is to lose its replicas to others: it leaves, or has been away for long. */
     @Override
     public boolean isGivenUp(NodeId node) {
-        Optional<ClusterNode> known = tenure.records().nodes().find(node);
-        return known.isEmpty()
-                || known.get().leaves()
-                || isAwayFor(node, tenure.periods().replaceAfterNanos());
+        return !staying().contains(node) || isAwayFor(node, tenure.periods().replaceAfterNanos());
+    }
+
+    /** Asked for every member of every group, so it is made once for each list of nodes. */
+    private Set<NodeId> staying() {
+        NodeList nodes = tenure.records().nodes();
+        if (nodes.version() != stayingVersion) {
+            stayingVersion = nodes.version();
+            staying.clear();
+            nodes.nodes().stream()
+                    .filter(node -> !node.leaves())
+                    .forEach(node -> staying.add(node.node()));
+        }
+        return staying;
     }
 
     @Override

@@ -44,6 +44,9 @@ final class Relocation {
     /** How often all groups are looked at; and at once when a stand-in becomes due. */
     private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** While there is nothing to do, all are looked at so much more seldom for each group. */
+    private static final long CALM_NANOS_PER_GROUP = TimeUnit.MICROSECONDS.toNanos(500);
+
     private final Tenure tenure;
     private final SortedMap<GroupId, List<Member>> moves = new TreeMap<>();
     private final Presence presence;
@@ -63,11 +66,19 @@ final class Relocation {
     private long coolAtNanos;
     private boolean noting;
 
+    /**
+     * Until when groups are not looked at, unless nodes change: the last look found nothing to do.
+     */
+    private long calmUntilNanos;
+
+    private long calmNodesVersion;
+
     Relocation(Tenure tenure) {
         this.tenure = tenure;
         this.presence = new Presence(tenure);
         this.lookAtNanos = tenure.nowNanos();
         this.askAtNanos = tenure.nowNanos();
+        this.calmUntilNanos = tenure.nowNanos();
         this.coolAtNanos = tenure.nowNanos() + Cooling.EVERY_NANOS;
     }
 
@@ -85,12 +96,23 @@ final class Relocation {
         }
         if (lookAtNanos - tenure.nowNanos() <= 0) {
             lookAtNanos = tenure.nowNanos() + LOOK_EVERY_NANOS;
+            boolean isCalm =
+                    isQuiet()
+                            && !presence.isAnyAway()
+                            && nodes.version() == calmNodesVersion
+                            && calmUntilNanos - tenure.nowNanos() > 0;
             moves.entrySet()
                     .removeIf(move ->
                             isDone(move.getKey(), move.getValue())
                                     || (!mayMove && lacksMember(move.getValue())));
-            if (mayMove) {
+            if (mayMove && !isCalm) {
                 look();
+                calmNodesVersion = nodes.version();
+                calmUntilNanos =
+                        tenure.nowNanos()
+                                + (isQuiet()
+                                        ? tenure.records().groupCount() * CALM_NANOS_PER_GROUP
+                                        : 0);
             }
             if (moves.isEmpty() && coolAtNanos - tenure.nowNanos() <= 0) {
                 coolAtNanos = tenure.nowNanos() + Cooling.EVERY_NANOS;

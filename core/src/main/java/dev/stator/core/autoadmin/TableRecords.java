@@ -175,6 +175,11 @@ final class TableRecords {
         return byId.size() + dropped.size() + groups.size() / PARTS_PER_TABLE;
     }
 
+    /** Of all tables and their indexes. */
+    int groupCount() {
+        return groups.size();
+    }
+
     /** The feature level that is in force. */
     int level() {
         return level;
