@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
@@ -34,7 +35,12 @@ import java.util.function.UnaryOperator;
  * its leader.
  */
 final class Splits {
+    /** The next split waits for a flush of this one; the child's election is not to. */
+    private static final long FLUSH_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final StorageShard shard;
+    private boolean wantsFlush;
+    private long flushAtNanos;
 
     /** Committed entries that are not applied yet; the first one is a split. */
     private final Map<HostedReplica, Deque<LogEntry>> held = new LinkedHashMap<>();
@@ -63,6 +69,10 @@ final class Splits {
     void advance() {
         if (!held.isEmpty()) {
             List.copyOf(held.keySet()).forEach(this::advance);
+        }
+        if (wantsFlush && shard.nowNanos() - flushAtNanos >= 0) {
+            wantsFlush = false;
+            shard.port().flushStore(() -> {});
         }
     }
 
@@ -123,7 +133,8 @@ final class Splits {
             return false;
         }
         shard.reports().wasSplit(parent);
-        shard.port().flushStore(() -> {});
+        wantsFlush = true;
+        flushAtNanos = shard.nowNanos() + FLUSH_AFTER_NANOS;
         return true;
     }
 
