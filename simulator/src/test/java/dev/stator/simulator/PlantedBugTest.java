@@ -42,6 +42,7 @@ class PlantedBugTest {
                         PlantedBug.VOTE_TWICE,
                         PlantedBug.READ_IN_ONE_ROUND,
                         PlantedBug.RENEW_WITHDRAWN_LEASE,
+                        PlantedBug.SERVE_FROM_BOTH_HALVES,
                         PlantedBug.FORGET_LOST_CHANGES)) {
             searches.put(bug, Search.anyFaults(2, 60));
         }

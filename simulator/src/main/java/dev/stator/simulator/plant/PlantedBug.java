@@ -130,8 +130,8 @@ public enum PlantedBug {
             case END_SHARDS_EARLY -> new EndsShardsEarly();
             case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();
             case SERVE_FROM_BOTH_HALVES -> new WrongSplits.ServesFromBoth();
-            case SKIP_RECORDS_AT_SPLIT -> new WrongSplits.Misplaced(WrongSplits.ENTRIES);
-            case REPEAT_RECORDS_AT_SPLIT -> new WrongSplits.Misplaced(-WrongSplits.ENTRIES);
+            case SKIP_RECORDS_AT_SPLIT -> new WrongSplits.SkipsRecords();
+            case REPEAT_RECORDS_AT_SPLIT -> new WrongSplits.RepeatsRecords();
             default -> ShardPlant.NOTHING;
         };
     }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /** Planted bugs of splits. */
 final class WrongSplits {
     /** By how many a split is misplaced. */
-    static final int ENTRIES = 10;
+    private static final int ENTRIES = 10;
 
     private WrongSplits() {}
 
@@ -108,8 +108,43 @@ final class WrongSplits {
         }
     }
 
-    /** Auto-admin is told another place of a split than it has in the log. */
-    record Misplaced(int entries) implements ShardPlant {
+    /** A child tells of its records only from some entries after its split on. */
+    static final class SkipsRecords implements ShardPlant {
+        private final Map<Long, Long> firstLsns = new HashMap<>();
+
+        @Override
+        public StoreBatch stored(StoreBatch batch) {
+            batch.child().ifPresent(child -> firstLsns.put(child.groupId(), child.appliedLsn()));
+            return batch;
+        }
+
+        @Override
+        public Optional<Envelope> arriving(Envelope envelope) {
+            if (envelope.message()
+                            instanceof
+                            Message.PartitionCall(
+                                    long id,
+                                    GroupId group,
+                                    PartitionRequest.ReadChanges read)
+                    && firstLsns.getOrDefault(group.value(), -1L) == read.afterLsn()) {
+                var later =
+                        new PartitionRequest.ReadChanges(
+                                read.afterLsn() + ENTRIES,
+                                read.untilLsn(),
+                                read.bounds(),
+                                read.ofAnyNode());
+                return Optional.of(
+                        new Envelope(
+                                envelope.from(),
+                                envelope.to(),
+                                new Message.PartitionCall(id, group, later)));
+            }
+            return Optional.of(envelope);
+        }
+    }
+
+    /** Auto-admin is told an earlier place of a split than it has in the log. */
+    static final class RepeatsRecords implements ShardPlant {
         @Override
         public Envelope leaving(Envelope envelope) {
             return envelope.message()
@@ -123,7 +158,7 @@ final class WrongSplits {
                     ? new Envelope(
                             envelope.from(),
                             envelope.to(),
-                            new SplitMessage.SplitDecided(group, child, lsn + entries, obstacle))
+                            new SplitMessage.SplitDecided(group, child, lsn - ENTRIES, obstacle))
                     : envelope;
         }
     }
