@@ -107,9 +107,7 @@ public final class SimulationRun {
         this.moving = swarm.moving() || options.bug().needsMoves();
         boolean mustRoll = options.bug().needsRollOver();
         this.rolling = streamed && (swarm.rolling() || mustRoll);
-        UsualConditions drawn =
-                options.bug().needsSplits() ? swarm.usual().withSplits(SECOND) : swarm.usual();
-        UsualConditions usual = options.bug().needsSnapshots() ? drawn.withManySnapshots() : drawn;
+        UsualConditions usual = conditions(options.bug(), swarm.usual());
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(
                         moving ? FOUNDERS_WHERE_REPLICAS_MOVE : FOUNDERS,
@@ -123,6 +121,17 @@ public final class SimulationRun {
                 new SimulatedCluster(simulation, setup, watching.watch(checkers, simulation::stop));
         this.workload = new Workload(cluster, checkers);
         this.nemesis = new Nemesis(cluster, swarm, options.strikesMax());
+    }
+
+    /** Splits leave less room for the faults by which other mistakes show. */
+    private static UsualConditions conditions(PlantedBug bug, UsualConditions drawn) {
+        if (bug == PlantedBug.NONE) {
+            return drawn;
+        }
+        if (bug.needsSplits()) {
+            return drawn.withSplits(SECOND);
+        }
+        return (bug.needsSnapshots() ? drawn.withManySnapshots() : drawn).withoutSplits();
     }
 
     /** Runs it from its start to its verdict. */

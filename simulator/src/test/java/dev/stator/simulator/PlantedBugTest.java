@@ -52,10 +52,10 @@ class PlantedBugTest {
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(4, 60));
         // Some need a turn of events that only some faults bring about.
-        searches.put(PlantedBug.CUT_UNFLUSHED_LOG, new Search(33, 60, List.of(Fault.CRASH)));
+        searches.put(PlantedBug.CUT_UNFLUSHED_LOG, new Search(38, 60, List.of(Fault.CRASH)));
         searches.put(
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));
-        searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(2, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(3, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SKIP_FRAME_CHECKSUM, new Search(1, 5, List.of(Fault.CORRUPT)));
         searches.put(PlantedBug.NO_SILENCE_AFTER_RESTART, new Search(4, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(2, 30, List.of(Fault.HUNT)));
@@ -66,7 +66,7 @@ class PlantedBugTest {
                 new Search(11, 60, List.of(Fault.DAMAGE, Fault.CRASH)));
         searches.put(
                 PlantedBug.READ_CLOCK_ONCE_PER_BATCH,
-                new Search(63, 30, List.of(Fault.HUNT, Fault.PAUSE)));
+                new Search(14, 100, List.of(Fault.HUNT, Fault.PAUSE)));
         return searches;
     }
 

@@ -37,6 +37,18 @@ public record UsualConditions(
                 new SplitLimits(2_000, 0, windowNanos));
     }
 
+    public UsualConditions withoutSplits() {
+        return new UsualConditions(
+                machines,
+                network,
+                limits,
+                encoded,
+                sharesNews,
+                shardMillis,
+                snapshotLevel,
+                SplitLimits.DEFAULT);
+    }
+
     public boolean areSplitsFrequent() {
         return !splits.equals(SplitLimits.DEFAULT);
     }
