@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 /** A follower, whose parent and child come to a split in every order. */
 class SplitsTest extends ShardFixture {
     private static final Ballot LED = new Ballot(3, B);
+    private static final Ballot PROMISED = new Ballot(5, C);
     private static final GroupId CHILD = new GroupId(23);
     private static final KeyRange UPPER = KeyRange.segment(1, 2);
     private static final ReplicaDescriptor PARENT = replica(B, A, C);
@@ -128,17 +129,13 @@ class SplitsTest extends ShardFixture {
     @Test
     void aPromiseThatTheChildMadeBeforeTheSplitStands() {
         deliver(C, new SplitMessage.HostChild(SPLIT_OFF, SPLIT_LSN));
-        deliver(
-                C,
-                new Message.Replication(
-                        CHILD, new GroupMessage.Prepare(new Ballot(5, C), SPLIT_LSN)));
+        deliver(C, new Message.Replication(CHILD, new GroupMessage.Prepare(PROMISED, SPLIT_LSN)));
         commitSplit();
         sync();
         shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
         takeSent();
         deliver(B, new Message.Replication(CHILD, new GroupMessage.Prepare(LED, SPLIT_LSN)));
-        assertThat(takeSentTo(B))
-                .containsExactly(new GroupMessage.Refusal(LED, new Ballot(5, C), false));
+        assertThat(takeSentTo(B)).containsExactly(new GroupMessage.Refusal(LED, PROMISED, false));
     }
 
     @Test
