@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -354,21 +355,31 @@ public final class RpcServer implements AutoCloseable {
             Thread.ofVirtual()
                     .start(() -> {
                         boolean admitted = own.admission().admit(messages.from(), messages.runs());
-                        ctx.executor()
-                                .execute(() -> {
-                                    if (admitted) {
-                                        accept(ctx, messages, own);
-                                    } else {
-                                        refuse(
-                                                ctx,
-                                                Frames.FORGETFUL,
-                                                messages.from(),
-                                                "other nodes know runs of node "
-                                                        + messages.from()
-                                                        + " that are not in its directory");
-                                    }
-                                });
+                        try {
+                            ctx.executor().execute(() -> answer(ctx, messages, own, admitted));
+                        } catch (RejectedExecutionException ended) {
+                            LOG.debug(
+                                    "node {} has connected while this one stops", messages.from());
+                        }
                     });
+        }
+
+        private void answer(
+                ChannelHandlerContext ctx,
+                Greeting.Messages messages,
+                Membership own,
+                boolean admitted) {
+            if (admitted) {
+                accept(ctx, messages, own);
+            } else {
+                refuse(
+                        ctx,
+                        Frames.FORGETFUL,
+                        messages.from(),
+                        "other nodes know runs of node "
+                                + messages.from()
+                                + " that are not in its directory");
+            }
         }
 
         private void accept(ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
