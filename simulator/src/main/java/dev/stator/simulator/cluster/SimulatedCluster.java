@@ -87,6 +87,7 @@ public final class SimulatedCluster {
     private final MessageWatch watch;
     private final NodeList founders;
     private int partitionsMax;
+    private boolean filesFail = true;
     private Consumer<SimulatedNode> onSplit = _ -> {};
     private final SequencedMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
 
@@ -199,6 +200,15 @@ public final class SimulatedCluster {
     /** From now on a table and its indexes are split until they have so many partitions. */
     public void splitUpTo(int partitions) {
         partitionsMax = partitions;
+    }
+
+    /** From now on every file of a snapshot can be written. */
+    public void mendFiles() {
+        filesFail = false;
+    }
+
+    boolean filesFail() {
+        return filesFail;
     }
 
     /** Whom to tell of each node that writes the entry of a split into its log. */

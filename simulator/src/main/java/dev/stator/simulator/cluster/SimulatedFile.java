@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 
-/** A file of a snapshot: writing it takes time, and fails now and then. */
+/** A file of a snapshot: writing it takes time, and fails now and then until the faults stop. */
 final class SimulatedFile implements IncomingFile {
     private static final int FAILS_ONE_IN = 200;
 
@@ -51,7 +51,8 @@ final class SimulatedFile implements IncomingFile {
     }
 
     private void complete(long afterNanos, Runnable then) {
-        Runnable outcome = random.nextInt(FAILS_ONE_IN) == 0 ? failed : then;
+        boolean fails = random.nextInt(FAILS_ONE_IN) == 0 && process.node().cluster().filesFail();
+        Runnable outcome = fails ? failed : then;
         process.after(afterNanos, () -> shard.execute(outcome));
     }
 

@@ -84,6 +84,7 @@ public final class Nemesis {
         active = false;
         networkChange++;
         cluster.network().heal();
+        cluster.mendFiles();
         machines.mend(swarm.usual().machines(), swarm.brings(Fault.DRIFT));
     }
 
