@@ -91,6 +91,8 @@ final class ModelChecker {
             // Over within seconds: half the time goes when little is compiled.
             command.add("-XX:TieredStopAtLevel=1");
         }
+        // TLC unpacks its standard modules there and deletes them, also those of another TLC.
+        command.add("-Djava.io.tmpdir=" + states);
         command.add("-DTLA-Library=" + workingDirectory);
         command.addAll(List.of("-cp", jarOfTlc().toString()));
         command.addAll(List.of("tlc2.TLC", "-metadir", states.toString()));
