@@ -36,8 +36,8 @@ class TraceTest {
     private static final String ALL_EXPLAINED = "NotYetExplained";
 
     private static final int STEPS_MAX = 600;
-    private static final int SEEDS = 2;
-    private static final int PLANTED_SEEDS_MAX = 12;
+    private static final int SEEDS_MIN = 2;
+    private static final int SEEDS_MAX = 12;
     private static final int FAULT_SECONDS = 8;
     private static final int CLIENTS = 2;
 
@@ -79,7 +79,9 @@ class TraceTest {
     void whatTheCodeDoesIsABehaviourOfTheSpecification() throws Exception {
         boolean restarted = false;
         long leadersMost = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = 1;
+                seed <= SEEDS_MIN || (seed <= SEEDS_MAX && !(restarted && leadersMost > 1));
+                seed++) {
             Recorded recorded = record(seed, PlantedBug.NONE);
             restarted |=
                     recorded.steps().stream().anyMatch(ProtocolStep.Restarted.class::isInstance);
@@ -116,7 +118,7 @@ class TraceTest {
     @ParameterizedTest
     @CsvSource({"ACKNOWLEDGE_BEFORE_SYNC, 1", "FORGET_PROMISES, 1", "FORGET_ACCEPTED, 4"})
     void whatCodeWithAPlantedMistakeDoesIsNot(PlantedBug bug, long firstSeed) throws Exception {
-        for (long seed = firstSeed; seed < firstSeed + PLANTED_SEEDS_MAX; seed++) {
+        for (long seed = firstSeed; seed < firstSeed + SEEDS_MAX; seed++) {
             ModelChecker.Result result = explain(record(seed, bug).module());
             assertThat(result.violated()).as(result.output()).isIn("", ALL_EXPLAINED);
             if (result.violated().isEmpty()) {
@@ -125,7 +127,7 @@ class TraceTest {
                 return;
             }
         }
-        throw new AssertionError(bug + " was explained in " + PLANTED_SEEDS_MAX + " histories");
+        throw new AssertionError(bug + " was explained in " + SEEDS_MAX + " histories");
     }
 
     @Test
@@ -150,7 +152,7 @@ class TraceTest {
     /** A replica that has promised a second ballot confirms once more what it had in the first. */
     @Test
     void aVoteBelowThePromisedBallotIsNot() throws Exception {
-        for (long seed = 1; seed <= PLANTED_SEEDS_MAX; seed++) {
+        for (long seed = 1; seed <= SEEDS_MAX; seed++) {
             Recorded recorded = record(seed, PlantedBug.NONE);
             List<ProtocolStep> steps = new ArrayList<>(recorded.steps());
             int forged = forgeLateVote(steps);
