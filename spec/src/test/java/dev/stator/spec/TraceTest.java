@@ -116,7 +116,7 @@ class TraceTest {
      * @param firstSeed one that shows it, so that the search is short until histories change
      */
     @ParameterizedTest
-    @CsvSource({"ACKNOWLEDGE_BEFORE_SYNC, 1", "FORGET_PROMISES, 1", "FORGET_ACCEPTED, 4"})
+    @CsvSource({"ACKNOWLEDGE_BEFORE_SYNC, 1", "FORGET_PROMISES, 1", "FORGET_ACCEPTED, 8"})
     void whatCodeWithAPlantedMistakeDoesIsNot(PlantedBug bug, long firstSeed) throws Exception {
         for (long seed = firstSeed; seed < firstSeed + SEEDS_MAX; seed++) {
             ModelChecker.Result result = explain(record(seed, bug).module());
