@@ -71,6 +71,8 @@
     <enforcer.version>3.5.0</enforcer.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
+    <!-- Much code runs for a short time: compiling it well would take more of the processors than the tests do. -->
+    <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
   </properties>
 
   <dependencyManagement>
@@ -244,8 +246,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <!-- Much code runs for a short time: compiling it well would take more of the processors than the tests do. -->
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -ea -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -ea -Xmx2g -XX:+UseSerialGC ${test.tuning}</argLine>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
