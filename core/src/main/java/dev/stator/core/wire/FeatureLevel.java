@@ -23,6 +23,7 @@ import java.util.List;
  *     their stream goes on
  * 5   snapshots as files of the store, racks, placement by space and load
  * 6   splits, partitions as items of their own, tables told to MemDS in pieces
+ * 7   backlogs of members in the change log
  * </pre>
  */
 public final class FeatureLevel {
@@ -47,8 +48,11 @@ public final class FeatureLevel {
     /** No item and no message to or from MemDS holds all partitions of a table. */
     public static final int PARTITIONS_APART = 6;
 
+    /** The change log has files for members that lag. */
+    public static final int BACKLOG = 7;
+
     /** The highest level that this version knows. */
-    public static final int HIGHEST = PARTITIONS_APART;
+    public static final int HIGHEST = BACKLOG;
 
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(
