@@ -3,6 +3,7 @@ package dev.stator.core.node;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
@@ -179,7 +180,7 @@ final class IncomingSnapshot {
             return null;
         }
         if (writer == null) {
-            writer = new SnapshotWriter(shard, replica.descriptor(), stored, this::end);
+            writer = new SnapshotWriter(shard, replica.descriptor(), stored, this::fail);
         }
         return writer;
     }
@@ -206,6 +207,15 @@ final class IncomingSnapshot {
         if (writer != null) {
             stored = writer.end();
             writer = null;
+        }
+    }
+
+    /** A file cannot be written. The sender is told, so that another transfer begins at once. */
+    private void fail() {
+        Transfer of = transfer;
+        end();
+        if (of != null && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
+            send(of.sender, new SnapshotMessage.SnapshotRefused(replica.id(), of.id));
         }
     }
 

@@ -96,7 +96,10 @@ public sealed interface SnapshotMessage extends Message {
      */
     record Span(SnapshotCursor from, byte[] toKey, List<RangeDelete> rangeDeletes, int checksum) {}
 
-    /** Another replica on the receiver's node has some of the keys; the sender is to try later. */
+    /**
+     * Another replica on the receiver's node has some of the keys, or a file cannot be written; the
+     * sender is to try later.
+     */
     record SnapshotRefused(GroupId group, long snapshotId) implements SnapshotMessage {}
 
     /** The receiver has all chunks up to this one; after the last one, on its disk. */

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a shard does with the offers and chunks of a snapshot whose chunks have spans. */
 class SnapshotReceivingTest extends ShardFixture {
@@ -129,6 +131,21 @@ class SnapshotReceivingTest extends ShardFixture {
         effects.files.getFirst().failed.run();
         assertThat(effects.files.getFirst().discarded).isTrue();
         assertThat(offer(2)).contains(cursor(SnapshotWriter.BATCHED_CHUNKS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, true", "5, false"})
+    void aSenderThatUnderstandsItIsToldOfAFileThatCannotBeWritten(int level, boolean isTold) {
+        effects.featureLevel = level;
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        effects.flushes.removeLast().run();
+        effects.sent.clear();
+        effects.files.getFirst().failed.run();
+        assertThat(sent(SnapshotMessage.SnapshotRefused.class))
+                .isEqualTo(
+                        isTold
+                                ? List.of(new SnapshotMessage.SnapshotRefused(GROUP, 1))
+                                : List.of());
     }
 
     @Test
