@@ -49,6 +49,7 @@ final class ThreeProcesses {
     private final Path directory;
     private final Path config;
     private final Map<String, URI> endpoints = new LinkedHashMap<>();
+    private final Map<String, InetSocketAddress> rpcAddresses = new LinkedHashMap<>();
     private final Map<String, Process> processes = new LinkedHashMap<>();
 
     /** The nodes as files list them. */
@@ -72,6 +73,7 @@ final class ThreeProcesses {
         String host = "127.0.0." + (entries.size() + 1);
         String http = host + ":" + freePort(host);
         endpoints.put(name, URI.create("http://" + http));
+        rpcAddresses.put(name, new InetSocketAddress(host, freePort(host)));
         entries.put(
                 name,
                 "  - {name: %s, zone: %s, rpc: \"%s:%d\", http: \"%s\", dataDir: %s}%n"
@@ -79,7 +81,7 @@ final class ThreeProcesses {
                                 name,
                                 name.substring(0, 1),
                                 host,
-                                freePort(host),
+                                rpc(name).getPort(),
                                 http,
                                 directory.resolve(name)));
     }
@@ -228,6 +230,10 @@ final class ThreeProcesses {
                                         Stream.of("--endpoint", endpoint("beta").toString()))
                                 .toArray(String[]::new));
         return out.toString(UTF_8);
+    }
+
+    InetSocketAddress rpc(String name) {
+        return Objects.requireNonNull(rpcAddresses.get(name), name);
     }
 
     URI endpoint(String name) {

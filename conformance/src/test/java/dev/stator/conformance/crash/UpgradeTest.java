@@ -6,11 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URISyntaxException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -79,6 +83,19 @@ class UpgradeTest {
                                         .streamViewType(StreamViewType.KEYS_ONLY)));
     }
 
+    /** Whether a client of TLS that has no certificate is disconnected without a byte. */
+    private boolean isSilent(String name) throws Exception {
+        SSLEngine client = SSLContext.getDefault().createSSLEngine();
+        client.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), hello);
+        try (Socket socket = new Socket()) {
+            socket.connect(cluster.rpc(name));
+            socket.getOutputStream().write(hello.array(), 0, hello.position());
+            return socket.getInputStream().read() < 0;
+        }
+    }
+
     @Test
     void aClusterOfTheFirstReleaseIsUpgradedAndRolledBackUnderLoad() throws Exception {
         for (String name : ThreeProcesses.NAMES) {
@@ -109,6 +126,9 @@ class UpgradeTest {
             writers.awaitMore(WRITES, ThreeProcesses.NAMES);
             writers.stop();
             assertThat(TABLE.storedKeys(client)).containsAll(writers.acknowledged());
+            for (String name : ThreeProcesses.NAMES) {
+                assertThat(isSilent(name)).as(name).isTrue();
+            }
 
             cluster.kill("alpha");
             cluster.startReleased("alpha", released);

@@ -51,6 +51,9 @@ public final class FeatureLevel {
     /** The change log has files for members that lag. */
     public static final int BACKLOG = 7;
 
+    /** All nodes name their authority when they connect, so a node answers nobody who does not. */
+    public static final int SILENT_PORT = 7;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = BACKLOG;
 

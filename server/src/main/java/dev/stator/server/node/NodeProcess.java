@@ -216,6 +216,7 @@ final class NodeProcess implements RunningServer {
         }
         NodeFiles files = NodeFiles.open(config.self().dataDir(), hostsReplicas);
         parts.push(files);
+        security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
         return files;
     }
 
@@ -297,6 +298,7 @@ final class NodeProcess implements RunningServer {
     private void raise(int level) {
         node.ifPresent(runtime -> runtime.raise(level));
         toOthers.ifPresent(RpcTransport::tellLevels);
+        security.tls().ifPresent(tls -> tls.levelInForce(level));
     }
 
     private RpcServer listenForNodes(MultiThreadIoEventLoopGroup group) throws StartException {

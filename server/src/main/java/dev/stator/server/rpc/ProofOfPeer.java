@@ -20,6 +20,7 @@ final class ProofOfPeer extends ChannelInboundHandlerAdapter {
 
     private final RpcTls tls;
     private final Optional<Supplier<Optional<String>>> wanted;
+    private boolean isRefused;
 
     /** Tells the handlers behind that TLS has failed; the connection is closed. */
     record Failed() {}
@@ -71,6 +72,10 @@ final class ProofOfPeer extends ChannelInboundHandlerAdapter {
     }
 
     private void refuse(ChannelHandlerContext ctx, String reason) {
+        if (isRefused) {
+            return;
+        }
+        isRefused = true;
         if (wanted.isPresent()) {
             tls.failed(ctx.channel().remoteAddress(), reason);
         } else {

@@ -1,8 +1,8 @@
 package dev.stator.server.rpc;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.NodeId;
 import dev.stator.server.tls.NodeCertificate;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -19,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 
 /**
  * Mutual TLS between nodes. Both ends show a certificate of the cluster's authority. The one that
@@ -26,7 +27,8 @@ import java.util.function.Supplier;
  * takes nothing from a node that its certificate does not name. Who is a node is asked each time.
  *
  * <p>Strangers cost little: their handshakes have a thread of their own, so that messages between
- * nodes do not wait for them, a bound in time, and one in number. Used by any thread.
+ * nodes do not wait for them, a bound in time, and one in number. From {@link
+ * FeatureLevel#SILENT_PORT} on they get no answer ({@link ServerNameGate}). Used by any thread.
  */
 public final class RpcTls {
     private static final int HANDSHAKE_MILLIS_MAX = 5_000;
@@ -42,6 +44,7 @@ public final class RpcTls {
     private final Executor handshakes = oneThread();
     private final Queue<Channel> unproven = new ArrayDeque<>();
     private volatile Names names = _ -> Optional.empty();
+    private volatile boolean isSilent;
 
     /** Knows the nodes of the cluster as it is now. */
     public interface Names {
@@ -78,6 +81,13 @@ public final class RpcTls {
         names = nodes;
     }
 
+    /** The cluster has reached this feature level. */
+    public void levelInForce(int level) {
+        if (level >= FeatureLevel.SILENT_PORT) {
+            isSilent = true;
+        }
+    }
+
     public NodeCertificate certificate() {
         return certificate;
     }
@@ -108,14 +118,18 @@ public final class RpcTls {
     void accept(ChannelPipeline pipeline) {
         add(pipeline.channel());
         if (required) {
-            pipeline.addLast(handler(certificate.accepting(), pipeline.channel().alloc()));
+            if (isSilent) {
+                pipeline.addLast(new ServerNameGate(certificate));
+            }
+            pipeline.addLast(
+                    handler(certificate.accepting().newEngine(pipeline.channel().alloc())));
         } else {
             pipeline.addLast(
                     new OptionalSslHandler(certificate.accepting()) {
                         @Override
                         protected SslHandler newSslHandler(
                                 ChannelHandlerContext ctx, SslContext context) {
-                            return handler(context, ctx.alloc());
+                            return handler(context.newEngine(ctx.alloc()));
                         }
                     });
         }
@@ -130,13 +144,13 @@ public final class RpcTls {
      */
     void connect(ChannelPipeline pipeline, Supplier<Optional<String>> name) {
         pipeline.addLast(
-                handler(certificate.connecting(), pipeline.channel().alloc()),
+                handler(certificate.connecting(pipeline.channel().alloc())),
                 new ProofOfPeer(this, Optional.of(name)));
     }
 
-    private SslHandler handler(SslContext context, ByteBufAllocator allocator) {
+    private SslHandler handler(SSLEngine engine) {
         SslHandler handler =
-                new SslHandler(context.newEngine(allocator), handshakes) {
+                new SslHandler(engine, handshakes) {
                     // Not after the connection is closed: Netty would log it, stack and all.
                     @Override
                     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause)

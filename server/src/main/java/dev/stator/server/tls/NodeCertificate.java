@@ -3,23 +3,31 @@ package dev.stator.server.tls;
 import dev.stator.server.config.CertificateDirectory;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.TlsFiles;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
@@ -37,6 +45,8 @@ public final class NodeCertificate {
     private static final String PROTOCOL = "TLSv1.3";
     private static final int DNS_NAME = 2; // RFC 5280, section 4.2.1.6, as the JDK counts.
 
+    private static final int SERVER_NAME_BYTES = 16;
+
     /** Who resumes a session is not looked at again; so none lives longer. */
     private static final int SESSION_SECONDS = 1;
 
@@ -49,8 +59,15 @@ public final class NodeCertificate {
      * What was read last.
      *
      * @param end of the certificate or its authority, whichever is first
+     * @param serverName of the authority that vouches for this node
+     * @param knownNames of all authorities that are trusted
      */
-    private record Loaded(SslContext accepting, SslContext connecting, Instant end) {}
+    private record Loaded(
+            SslContext accepting,
+            SslContext connecting,
+            Instant end,
+            String serverName,
+            List<String> knownNames) {}
 
     /**
      * Reads the files.
@@ -83,8 +100,46 @@ public final class NodeCertificate {
         return loaded.accepting();
     }
 
-    public SslContext connecting() {
-        return loaded.connecting();
+    /** For one connection from here. */
+    public SSLEngine connecting(ByteBufAllocator allocator) {
+        Loaded present = loaded;
+        SSLEngine engine = present.connecting().newEngine(allocator);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setServerNames(List.of(new SNIHostName(present.serverName())));
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    /**
+     * Whether a client that asks for this server (RFC 6066, section 3) knows one of the trusted
+     * authorities. That proves no more than that it may be shown this node's certificate.
+     */
+    public boolean isKnownServerName(String name) {
+        byte[] asked = name.getBytes(StandardCharsets.US_ASCII);
+        return loaded.knownNames().stream()
+                .anyMatch(known ->
+                        MessageDigest.isEqual(known.getBytes(StandardCharsets.US_ASCII), asked));
+    }
+
+    /** By its key alone, which a renewed authority keeps. */
+    private static String serverName(X509Certificate authority) {
+        try {
+            byte[] digest =
+                    MessageDigest.getInstance("SHA-256")
+                            .digest(authority.getPublicKey().getEncoded());
+            return HexFormat.of().formatHex(digest, 0, SERVER_NAME_BYTES) + ".invalid";
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    private static boolean vouches(X509Certificate authority, KeyedCertificate own) {
+        try {
+            trust(List.of(authority)).checkServerTrusted(own.chain(), "UNKNOWN");
+            return true;
+        } catch (CertificateException refused) {
+            return false;
+        }
     }
 
     /** When other nodes will refuse it. */
@@ -156,7 +211,13 @@ public final class NodeCertificate {
                             .endpointIdentificationAlgorithm(null) // Names are those of nodes.
                             .sessionTimeout(SESSION_SECONDS)
                             .build(),
-                    end(read, authorities));
+                    end(read, authorities),
+                    serverName(
+                            authorities.stream()
+                                    .filter(each -> vouches(each, read))
+                                    .findFirst()
+                                    .orElseThrow()),
+                    authorities.stream().map(NodeCertificate::serverName).toList());
         } catch (SSLException unusable) {
             throw new ConfigException(
                     own.certificate() + ": cannot be used: " + unusable.getMessage());

@@ -10,6 +10,7 @@ import ch.qos.logback.core.AppenderBase;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.NodeList;
@@ -20,6 +21,7 @@ import dev.stator.server.config.TlsFiles;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.tls.NodeCertificate;
 import dev.stator.storage.identity.RunHistory;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -33,9 +35,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URISyntaxException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +52,12 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
@@ -85,12 +94,14 @@ class RpcTlsTest {
     }
 
     private static RpcTls tls(String directory, String name, boolean required) throws Exception {
+        return tls(resource(directory), name, required);
+    }
+
+    private static RpcTls tls(Path directory, String name, boolean required) {
         RpcTls tls =
                 new RpcTls(
                         new NodeCertificate(
-                                new CertificateDirectory(resource(directory)),
-                                name,
-                                Optional.empty()),
+                                new CertificateDirectory(directory), name, Optional.empty()),
                         required);
         tls.know(node -> Optional.ofNullable(NAMES.get(node)));
         return tls;
@@ -312,6 +323,89 @@ class RpcTlsTest {
         } finally {
             logger.detachAppender(log);
         }
+    }
+
+    private static RpcTls atLevel(int level) throws Exception {
+        RpcTls tls = tls("cluster", "two", true);
+        tls.levelInForce(level);
+        return tls;
+    }
+
+    /** All that the server sends to a client without a certificate that says its first words. */
+    private static byte[] answerTo(byte[] words, RpcServer server) throws IOException {
+        try (Socket socket =
+                new Socket(server.address().getAddress(), server.address().getPort())) {
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.getOutputStream().write(words);
+            return socket.getInputStream().readNBytes(1);
+        }
+    }
+
+    private static byte[] hello(SSLEngine client) throws IOException {
+        client.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), hello);
+        return Arrays.copyOf(hello.array(), hello.position());
+    }
+
+    @Test
+    void aSilentPortAnswersNodesOnly() throws Exception {
+        RpcTls own = atLevel(FeatureLevel.SILENT_PORT);
+        RpcServer server = server(Optional.of(own));
+        SSLContext plain = SSLContext.getDefault();
+        List<byte[]> firstWords =
+                List.of(
+                        hello(plain.createSSLEngine()),
+                        hello(plain.createSSLEngine("two.example.org", 7400)),
+                        hello(
+                                tls("strangers", "one", true)
+                                        .certificate()
+                                        .connecting(ByteBufAllocator.DEFAULT)),
+                        "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        for (byte[] words : firstWords) {
+            assertThat(answerTo(words, server)).isEmpty();
+        }
+
+        deliver(transport(server, Optional.of(tls("cluster", "one", true))));
+        assertThat(own.refused().total()).isEqualTo(firstWords.size());
+    }
+
+    @Test
+    void belowItsLevelThePortAnswersNodesThatNameNoAuthority() throws Exception {
+        RpcServer server = server(Optional.of(atLevel(FeatureLevel.SILENT_PORT - 1)));
+        assertThat(answerTo(hello(SSLContext.getDefault().createSSLEngine()), server)).isNotEmpty();
+    }
+
+    @Test
+    void aSilentPortTakesNoMessagesWithoutTls() throws Exception {
+        RpcTls own = atLevel(FeatureLevel.SILENT_PORT);
+        expectRefusal(transport(server(Optional.of(own)), Optional.empty()), own);
+    }
+
+    /** One has its new certificate, the other still its old one; both trust both authorities. */
+    @Test
+    void aSilentPortAnswersWhileTheAuthorityIsReplaced(@TempDir Path both) throws Exception {
+        Files.writeString(
+                both.resolve("authority.crt"),
+                Files.readString(resource("cluster/authority.crt"))
+                        + Files.readString(resource("strangers/authority.crt")));
+        for (String file :
+                List.of(
+                        "cluster/two.crt",
+                        "cluster/two.key",
+                        "strangers/one.crt",
+                        "strangers/one.key")) {
+            Files.copy(resource(file), both.resolve(Path.of(file).getFileName()));
+        }
+        RpcTls own = tls(both, "two", true);
+        own.levelInForce(FeatureLevel.SILENT_PORT);
+        RpcTls renewed = tls(both, "one", true);
+        deliver(transport(server(Optional.of(own)), Optional.of(renewed)));
+
+        RpcTls last = tls("strangers", "two", true);
+        last.levelInForce(FeatureLevel.SILENT_PORT);
+        received.clear();
+        deliver(transport(server(Optional.of(last)), Optional.of(renewed)));
     }
 
     @Test
