@@ -166,6 +166,8 @@ class LeadershipEndTest extends OneMember {
             renewedBy(B, 1);
         }
         member.group.propose(new byte[1]);
+        member.group.onTick(now, true);
+        assertThat(member.group.leads()).as("before the write is flushed").isTrue();
         member.group.flush(now);
         member.group.onTick(now, true);
         assertThat(member.group.leads()).isTrue();
