@@ -35,6 +35,17 @@ class JointConfigurationTest extends OneMember {
         assertThat(member.group.committedLsn()).isEqualTo(2);
     }
 
+    /** Else the old members, who never hear of it, could elect one that lacks it. */
+    @Test
+    void theEntryThatJoinsNewMembersNeedsTheOldOnesStill() {
+        Ballot ballot = exchangeBoth();
+        member.receive(D, confirmed(ballot, 2));
+        member.receive(E, confirmed(ballot, 2));
+        assertThat(member.group.committedLsn()).isEqualTo(1);
+        member.receive(B, confirmed(ballot, 2));
+        assertThat(member.group.committedLsn()).isEqualTo(2);
+    }
+
     /** It was perhaps a replica that is no more, and that has forgotten it. */
     @Test
     void whatANewMemberGrantedBeforeItWasOneDoesNotCount() {

@@ -19,6 +19,8 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.TransactionId;
+import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
@@ -237,6 +239,22 @@ class ReplicaLossTest extends ShardFixture {
         assertThat(effects.reads).as("it is in the store alone").hasSize(1);
     }
 
+    /** It would say that an item is missing which the snapshot has not brought yet. */
+    @Test
+    void aReadThatASnapshotOvertakesIsRefused() {
+        host();
+        deliver(B, said(accept(0, 0, 0)));
+        shard.onStoreApplied(GROUP, 1, 0);
+        deliver(B, new Message.PartitionCall(1, GROUP, getItem()));
+        deliver(B, chunk(1, 10, false));
+        effects.sent.clear();
+
+        effects.reads.getFirst().accept(null);
+
+        var answer = (Message.PartitionAnswer) effects.sent.getLast().message();
+        assertThat(answer.response()).isInstanceOf(PartitionResponse.Unavailable.class);
+    }
+
     /** It may have been away for long. */
     @Test
     void nothingIsRememberedOfTheItemsOfAFormerReplica() {
@@ -344,6 +362,37 @@ class ReplicaLossTest extends ShardFixture {
         host();
         takeSnapshot(1, 20);
         assertThat(effects.logBegins).containsExactly(20L);
+    }
+
+    /** The receiver's change log begins behind the snapshot: a crash here would leave a gap. */
+    @Test
+    void theLastPieceOfASnapshotLeavesOnceTheSendersChangesAreDurable() {
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+        byte[] ownRow =
+                CommandCodec.encode(
+                        new Command.Prepared(
+                                KEY,
+                                new TransactionMark(new TransactionId(1, 1), "id/1", 1),
+                                Optional.empty()));
+        List<LogEntry> entries = List.of(new LogEntry(1, LED, LogEntry.Kind.COMMAND, ownRow));
+        deliver(B, said(new GroupMessage.Accept(LED, 0, Ballot.NONE, entries, 1, 0, 1)));
+        deliver(B, said(new GroupMessage.Resigned(LED)));
+        ShardEffects.ScriptedView view = leadAndSendSnapshot();
+        effects.sent.clear();
+
+        for (int read = 0; read < view.reads; read++) {
+            Objects.requireNonNull(view.then).run();
+        }
+
+        assertThat(effects.sent).isEmpty();
+        assertThat(effects.keptInLog).extracting(LogEntry::lsn).containsExactly(1L);
+        effects.logFlushes.getLast().run();
+        assertThat(effects.sent)
+                .singleElement()
+                .matches(sent ->
+                        sent.message() instanceof SnapshotMessage.SnapshotChunk chunk
+                                && chunk.last());
     }
 
     @Test

@@ -64,6 +64,18 @@ abstract class ShardFixture {
     ShardEffects.ScriptedView sendSnapshot() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
+        return leadAndSendSnapshot();
+    }
+
+    /** The same where the replica is there already. */
+    ShardEffects.ScriptedView leadAndSendSnapshot() {
+        var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NOWHERE, 0);
+        deliver(C, new Message.Replication(GROUP, behind));
+        return effects.views.getFirst();
+    }
+
+    /** Comes to lead the group, with the promise of B. */
+    Ballot lead() {
         long now = 0;
         while (!shard.status(now).getFirst().leads()) {
             now += Timing.DEFAULT.staggerNanos();
@@ -77,12 +89,7 @@ abstract class ShardFixture {
                 shard.onLogSynced(effects.records, now);
             }
         }
-        Ballot led = shard.status(now).getFirst().leaderBallot();
-        deliver(
-                C,
-                new Message.Replication(
-                        GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
-        return effects.views.getFirst();
+        return shard.status(now).getFirst().leaderBallot();
     }
 
     void answer(GroupMessage message, long now) {

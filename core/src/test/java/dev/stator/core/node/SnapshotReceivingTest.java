@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
@@ -79,6 +80,17 @@ class SnapshotReceivingTest extends ShardFixture {
         for (int row = 0; row < rows; row++) {
             deliver(B, chunk(1, row, row));
         }
+    }
+
+    /** A row that stays, such as that of a prepared item, would count as one of the snapshot. */
+    @Test
+    void theFirstChunkDeletesAllThatASnapshotBrings() {
+        receive(1);
+
+        assertThat(effects.batches.getFirst().rangeDeletes())
+                .extracting(RangeDelete::range)
+                .usingRecursiveFieldByFieldElementComparator()
+                .containsExactlyElementsOf(StoreKey.allOf(replica(A)));
     }
 
     @Test

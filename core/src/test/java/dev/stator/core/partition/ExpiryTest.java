@@ -263,6 +263,23 @@ class ExpiryTest {
         assertThat(exists("a")).isFalse();
     }
 
+    /** Its last page follows the end of the time to live in the log, and so stays in the store. */
+    @Test
+    void aSearchOfAnEarlierTimeToLiveDoesNotCount() {
+        enable(1);
+        run(1);
+        byte[] key = StoreKey.expirySearch(group());
+        byte[] searchedAll = host.store.get(key);
+        table.define(STREAM, new TableSettings.TimeToLive(false, "v", 2));
+        host.store.put(key, searchedAll);
+        leader.call(put("a", nowSeconds() + 2));
+
+        enable(3);
+        run(5);
+
+        assertThat(exists("a")).isFalse();
+    }
+
     /** Nor does it keep the others of its table. */
     @Test
     void anItemThatATransactionHoldsGoesAfterwards() {

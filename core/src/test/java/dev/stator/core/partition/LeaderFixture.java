@@ -1,6 +1,7 @@
 package dev.stator.core.partition;
 
 import dev.stator.core.partition.ScriptedHost.TestCaller;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -37,6 +38,18 @@ final class LeaderFixture {
     LeaderFixture(ReplicaDescriptor descriptor) {
         this.descriptor = descriptor;
         partition = new Partition(descriptor, host, new ItemCache(0));
+        host.log = this::propose;
+        lead();
+    }
+
+    /** The child of a split, in the store that its parent has. */
+    LeaderFixture(ReplicaDescriptor child, LeaderFixture parent, StoreBatch first) {
+        descriptor = child;
+        log.addAll(parent.log);
+        host.store.putAll(parent.host.store);
+        host.storedLsn = first.appliedLsn() - 1;
+        host.store(first);
+        partition = over(new ItemCache(0));
         host.log = this::propose;
         lead();
     }

@@ -138,6 +138,24 @@ class StreamTest {
                 });
     }
 
+    /** The next leader gives their LSNs away once more. */
+    @Test
+    void entriesThatWereLostWithALeadershipDoNotDelayTheBeginningOfAStream() {
+        for (String pk : List.of("a", "b", "c")) {
+            leader.send(put(pk, 1));
+        }
+        table.host.completeReads();
+        leader.partition.trimRecords(0, 0);
+        leader.partition.stopLeading();
+        leader.log.subList(1, leader.log.size()).clear();
+        leader.lead();
+
+        table.stream(StreamViewType.NEW_IMAGE);
+        leader.call(put("a", 2));
+
+        assertThat(table.changes()).extracting(ItemChange::after).containsExactly(some("a", 2));
+    }
+
     @Test
     void pagesFollowOneAnother() {
         table.stream(StreamViewType.NEW_IMAGE);

@@ -171,6 +171,38 @@ class TransactionAnswersTest {
         assertThat(write()).isEqualTo(canceledByOthers());
     }
 
+    /** It was canceled, and its client has asked again: the changes would be made twice. */
+    @Test
+    void theDecisionOfAnotherAttemptUnderItsTokenCommitsNothing() {
+        answerInLedger(record -> {
+            var other =
+                    new LedgerRecord(
+                            record.key(),
+                            new TransactionId(9, 9),
+                            record.state(),
+                            0,
+                            record.fingerprint(),
+                            record.items(),
+                            record.sizes());
+            return record.state() == State.COMMITTED ? otherwise(other) : WRITTEN;
+        });
+        List<PartitionRequest<?>> asked = new ArrayList<>();
+        var inLedger = partitions.answers;
+        partitions.answers =
+                request -> {
+                    asked.add(request);
+                    return inLedger.apply(request);
+                };
+
+        assertThat(write())
+                .isInstanceOfSatisfying(
+                        WriteOutcome.Failed.class,
+                        failed -> assertThat(failed.nothingDone()).isFalse());
+        assertThat(asked)
+                .noneMatch(
+                        request -> request instanceof PartitionRequest.Finish end && end.commit());
+    }
+
     /** The record is gone whenever it is to be looked at. */
     @Test
     void aTokenThatOthersTakeAndLeaveAllTheTimeIsInUse() {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.replication.GroupId;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.DiskFile;
+import dev.stator.storage.disk.ForwardingDisk;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.io.IOException;
@@ -241,6 +244,36 @@ class ChangeLogTest {
         log.flush();
         give(GROUP, 10, NOW);
         assertThat(log.covered(store)).isSameAs(store);
+    }
+
+    @Test
+    void aPositionAtTheFirstEntryThatIsNotFlushedIsLoweredToo() {
+        give(GROUP, 3, NOW);
+
+        assertThat(log.covered(Map.of(GROUP.value(), 3L))).containsEntry(GROUP.value(), 2L);
+    }
+
+    /** Shards go on while the files are written. */
+    @Test
+    void whatIsGivenDuringAFlushIsReadAndWaitsForTheNextOne() throws IOException {
+        Disk busy =
+                new ForwardingDisk(new MemoryDisk()) {
+                    @Override
+                    protected DiskFile opened(DiskFile file) {
+                        give(GROUP, 4, NOW);
+                        return file;
+                    }
+                };
+        log = ChangeLog.open(busy, GivenHistory.NODE, SHORT, _ -> {});
+        give(GROUP, 3, NOW);
+
+        log.flush();
+
+        assertThat(lsns(GROUP)).containsExactly(3L, 4L);
+        assertThat(log.covered(Map.of(GROUP.value(), 9L))).containsEntry(GROUP.value(), 3L);
+        log.flush();
+        assertThat(log.isFlushed()).isTrue();
+        assertThat(lsns(GROUP)).containsExactly(3L, 4L);
     }
 
     @Test

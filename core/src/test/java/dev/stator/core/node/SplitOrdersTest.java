@@ -1,0 +1,154 @@
+package dev.stator.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.FeedPosition;
+import dev.stator.core.wire.IndexMessage;
+import dev.stator.core.wire.IndexMessage.TakeChanges;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.SplitMessage.SplitPartition;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.ScalarType;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDefinition;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSchema;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What the leader of a partition waits for before it proposes a split. */
+class SplitOrdersTest extends ShardFixture {
+    private Ballot led = Ballot.NONE;
+
+    /** Nothing is under way, and the clock stands still from then on. */
+    @BeforeEach
+    void serve() {
+        effects.featureLevel = FeatureLevel.HIGHEST;
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+        shard.onTick(0);
+        var answer = new NodeMessage.HeartbeatAnswer(1, 1, 1, 1, true, List.of());
+        deliver(B, new Message.BetweenNodes(answer));
+        led = lead();
+        holdAll(B, C);
+    }
+
+    private long lastLsn() {
+        return shard.status(0).getFirst().lastLsn();
+    }
+
+    /** The disk, the store and these members have all that is proposed. */
+    private void holdAll(NodeId... members) {
+        shard.flush(0);
+        shard.onLogSynced(effects.records, 0);
+        long lsn = lastLsn();
+        for (NodeId member : members) {
+            var accepted = new GroupMessage.Accepted(led, lsn, lsn, lsn, 1);
+            deliver(member, new Message.Replication(GROUP, accepted));
+        }
+        shard.onStoreApplied(GROUP, lsn, 0);
+        shard.flush(0);
+    }
+
+    private void put() {
+        var name = new AttributeValue.S("a");
+        var change = new PartitionRequest.Change.Put(Item.of(Map.of("pk", name, "color", name)));
+        var write =
+                new PartitionRequest.Write(
+                        PlacementKey.of(name), change, Optional.empty(), false, false, false);
+        deliver(B, new Message.PartitionCall(1, GROUP, write));
+        effects.reads.getLast().accept(null);
+    }
+
+    private void orderSplit() {
+        PlacementKey key = KeyRange.segment(1, 2).from();
+        deliver(B, new SplitPartition(GROUP, new GroupId(23), key, A, Optional.empty()));
+        shard.flush(0);
+    }
+
+    private void defineIndex() {
+        List<PartitionDescriptor> partitions = SampleTables.active("index", 2, 1).partitions();
+        SecondaryIndex.Global index =
+                SampleTables.wantedIndex("color")
+                        .withPlacement(new SecondaryIndex.Placement(new TableId(2), partitions));
+        TableSchema plain = SampleTables.wanted("t").schema();
+        SequencedMap<String, ScalarType> types = new LinkedHashMap<>(plain.attributeDefinitions());
+        types.put("color", ScalarType.S);
+        var schema = new TableSchema(plain.key(), types, List.of(), List.of(index));
+        deliver(B, new IndexMessage.DefineTable(1, GROUP, 1, TableDefinition.of(schema)));
+        holdAll(B, C);
+    }
+
+    /** The index answers what it was sent last. */
+    private void indexIsAt(FeedPosition position) {
+        TakeChanges asked =
+                effects.sent.stream()
+                        .map(Envelope::message)
+                        .filter(TakeChanges.class::isInstance)
+                        .map(TakeChanges.class::cast)
+                        .toList()
+                        .getLast();
+        deliver(B, new IndexMessage.ChangesTaken(asked.callId(), asked.group(), GROUP, position));
+        shard.flush(0);
+    }
+
+    private boolean isSplitProposed() {
+        return effects.sent.stream()
+                .map(Envelope::message)
+                .anyMatch(message ->
+                        message instanceof Message.Replication(var _, GroupMessage.Accept accept)
+                                && accept.entries().stream().anyMatch(SplitOrdersTest::isSplit));
+    }
+
+    private static boolean isSplit(LogEntry entry) {
+        return entry.kind() == LogEntry.Kind.COMMAND && CommandCodec.isSplit(entry.payload());
+    }
+
+    /** Else it might need a snapshot to get to the split. */
+    @Test
+    void everyMemberHoldsAllThatIsBelowTheSplit() {
+        put();
+        holdAll(B);
+
+        orderSplit();
+        assertThat(isSplitProposed()).isFalse();
+
+        holdAll(C);
+        assertThat(isSplitProposed()).isTrue();
+    }
+
+    /** Else a change by the parent could reach the index after a later one by the child. */
+    @Test
+    void everyIndexHasTakenAllThatIsBelowTheSplit() {
+        defineIndex();
+        indexIsAt(FeedPosition.START);
+        put();
+        holdAll(B, C);
+
+        orderSplit();
+        assertThat(isSplitProposed()).isFalse();
+
+        indexIsAt(FeedPosition.START.withLsn(lastLsn()));
+        assertThat(isSplitProposed()).isTrue();
+    }
+}
