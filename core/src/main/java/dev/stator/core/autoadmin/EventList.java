@@ -35,10 +35,13 @@ record EventList(long version, List<ClusterEvent> events) {
         events = List.copyOf(events);
     }
 
-    /** The next version, with these, and without what is old. */
+    /**
+     * The next version, with these, and without what is old. It may have some of them already: a
+     * write of unknown outcome counts as a conflict once another auto-admin has written over it.
+     */
     EventList adding(List<ClusterEvent> added, long nowMillis) {
         List<ClusterEvent> all = new ArrayList<>(events);
-        all.addAll(added);
+        added.stream().filter(event -> !events.contains(event)).forEach(all::add);
         all.sort(Comparator.comparingLong(ClusterEvent::atMillis));
         all.removeIf(event -> nowMillis - event.atMillis() >= KEPT_MILLIS);
         long bytes = all.stream().mapToLong(EventList::sizeBytes).sum();
