@@ -12,6 +12,8 @@ final class SnapshotPace {
     /** A shard is busy from so many requests and committed entries a second on. */
     static final int BUSY_EVENTS = 50;
 
+    static final int PACED_PART = 4;
+
     private static final long SECOND_NANOS = 1_000_000_000L;
 
     private long countedFromNanos;
@@ -53,6 +55,14 @@ final class SnapshotPace {
             long from = nextAtNanos - earliest > 0 ? nextAtNanos : earliest;
             nextAtNanos = from + bytes * SECOND_NANOS / BYTES_PER_SECOND;
         }
+    }
+
+    /**
+     * How much to read for the next chunk. Beside clients it is less than one tick's worth: each
+     * thread on its way holds requests up for as long as it works on it.
+     */
+    int rowBytes(int chunkBytes, long nowNanos) {
+        return isPaced(nowNanos) ? Math.ceilDiv(chunkBytes, PACED_PART) : chunkBytes;
     }
 
     private boolean isPaced(long nowNanos) {

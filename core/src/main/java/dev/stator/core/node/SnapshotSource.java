@@ -155,26 +155,32 @@ final class SnapshotSource {
         return new Piece(from, cursor, deletes, writes);
     }
 
-    /** Neither completion is called once it has ended. */
-    void readRows(Consumer<Piece> then, Runnable damaged) {
+    /**
+     * Neither completion is called once it has ended.
+     *
+     * @param fullBytes from which on no row is added
+     */
+    void readRows(int fullBytes, Consumer<Piece> then, Runnable damaged) {
         Deque<StoreRange> left = new ArrayDeque<>();
         for (StoreRange range : StoreKey.allOf(replica.descriptorAt(viewed.state()))) {
             range.notBelow(cursor.key()).ifPresent(left::add);
         }
         reading = true;
-        new Rows(left, then, damaged).readOn();
+        new Rows(left, fullBytes, then, damaged).readOn();
     }
 
     /** Collects from one range after the other until the piece is full. */
     private final class Rows implements Collector {
         private final Deque<StoreRange> left;
+        private final int fullBytes;
         private final Consumer<Piece> then;
         private final Runnable damaged;
         private final List<StoreWrite> rows = new ArrayList<>();
         private long bytes;
 
-        Rows(Deque<StoreRange> left, Consumer<Piece> then, Runnable damaged) {
+        Rows(Deque<StoreRange> left, int fullBytes, Consumer<Piece> then, Runnable damaged) {
             this.left = left;
+            this.fullBytes = fullBytes;
             this.then = then;
             this.damaged = damaged;
         }
@@ -183,11 +189,11 @@ final class SnapshotSource {
         public boolean collect(byte[] key, byte[] value) {
             rows.add(new StoreWrite.Put(key, value));
             bytes += key.length + value.length;
-            return bytes < chunkBytes;
+            return bytes < fullBytes;
         }
 
         void readOn() {
-            boolean isFull = bytes >= chunkBytes;
+            boolean isFull = bytes >= fullBytes;
             if (!ended && !isFull && !left.isEmpty()) {
                 view.scan(
                         new ShardPort.StoreScan(left.remove(), true, this),

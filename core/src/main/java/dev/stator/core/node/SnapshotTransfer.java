@@ -121,11 +121,18 @@ final class SnapshotTransfer {
             } else if (from.hasChanges()) {
                 send(from.readChanges());
             } else if (!hasSpans || shard.snapshots().pace().allows(shard.nowNanos())) {
-                from.readRows(piece -> onRows(from, piece), this::end);
+                from.readRows(rowBytes(), piece -> onRows(from, piece), this::end);
             } else {
                 return;
             }
         }
+    }
+
+    private int rowBytes() {
+        int chunkBytes = shard.limits().snapshotChunkBytes();
+        return hasSpans
+                ? shard.snapshots().pace().rowBytes(chunkBytes, shard.nowNanos())
+                : chunkBytes;
     }
 
     private void onRows(SnapshotSource from, SnapshotSource.Piece piece) {

@@ -170,7 +170,15 @@ final class SnapshotWriter {
 
     private void apply(StorePosition at, List<RangeDelete> deletes, List<StoreWrite> writes) {
         long group = descriptor.group().value();
-        port.applyToStore(new StoreBatch(group, at.appliedLsn(), at.state(), writes, deletes));
+        List<StoreWrite> own = writes.stream().map(SnapshotWriter::withOwnArray).toList();
+        port.applyToStore(new StoreBatch(group, at.appliedLsn(), at.state(), own, deletes));
+    }
+
+    /** A store counts, and may keep, the whole array of a value: that would be its message. */
+    private static StoreWrite withOwnArray(StoreWrite write) {
+        return write instanceof StoreWrite.Put put
+                ? new StoreWrite.Put(put.key(), put.value().toArray())
+                : write;
     }
 
     private Runnable unlessEnded(Runnable then) {

@@ -146,10 +146,16 @@ final class SnapshotCodec {
         }
     }
 
+    /** It stays in the message: most rows go from there into a file, and are garbage then. */
+    private static StoreValue readValue(BinaryReader reader) {
+        int length = reader.readCount(1);
+        return new StoreValue(reader.unsafeArray(), reader.skip(length), length);
+    }
+
     private static StoreWrite readWrite(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
-            case PUT -> new StoreWrite.Put(reader.readByteArray(), reader.readByteArray());
+            case PUT -> new StoreWrite.Put(reader.readByteArray(), readValue(reader));
             case DELETE -> new StoreWrite.Delete(reader.readByteArray());
             default -> throw Fields.unknown("kind of store write", kind);
         };

@@ -9,9 +9,11 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MessageCodec;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
@@ -114,6 +116,20 @@ class SnapshotReceivingTest extends ShardFixture {
         assertThat(taken()).containsExactly(0);
         deliver(B, sound);
         assertThat(taken()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aBatchDoesNotKeepTheMessageOfItsRows() {
+        receive(0);
+        byte[] message =
+                MessageCodec.encode(
+                        new Envelope(Address.storage(B), Address.storage(A), chunk(1, 0, 0)));
+        deliver(B, MessageCodec.decode(message).message());
+        assertThat(effects.batches.getLast().writes())
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        StoreWrite.Put.class,
+                        put -> assertThat(put.value().array().length).isEqualTo(VALUE.length));
     }
 
     @Test

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.PlacementKey;
@@ -15,6 +17,7 @@ import dev.stator.replication.Limits;
 import dev.stator.replication.Timing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +104,35 @@ class SnapshotSendingTest extends ShardFixture {
         nextChunk(view);
         assertThat(effects.sent.getFirst().message() instanceof SnapshotMessage.SenderBusy)
                 .isEqualTo(says);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 8", "true, 2"})
+    void aBusySenderSendsSmallerChunks(boolean isBusy, int rows) {
+        for (int i = 0; i < 20; i++) {
+            byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + i)));
+            effects.rows.put(key, new byte[Limits.DEFAULT.snapshotChunkBytes() / 8]);
+        }
+        effects.featureLevel = FeatureLevel.SNAPSHOT_FILES;
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+        var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NOWHERE, 0);
+        deliver(C, new Message.Replication(GROUP, behind));
+        SnapshotMessage offer =
+                effects.sent.stream()
+                        .map(Envelope::message)
+                        .filter(SnapshotMessage.SnapshotOffer.class::isInstance)
+                        .map(SnapshotMessage.class::cast)
+                        .findFirst()
+                        .orElseThrow();
+        for (int i = 0; isBusy && i < SnapshotPace.BUSY_EVENTS; i++) {
+            deliver(B, new Message.PartitionCall(i, GROUP, new PartitionRequest.FindKeptChanges()));
+        }
+        deliver(
+                C,
+                new SnapshotMessage.SnapshotWanted(
+                        GROUP, offer.snapshotId(), SnapshotCursor.START));
+        assertThat(nextChunk(effects.views.getLast()).writes()).hasSize(rows);
     }
 
     /** Reads on until a piece leaves. */

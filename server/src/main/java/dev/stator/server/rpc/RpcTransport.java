@@ -4,6 +4,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
+import dev.stator.model.codec.BinaryWriter;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
@@ -26,6 +27,10 @@ public final class RpcTransport implements Transport, AutoCloseable {
     /** Beyond it, whoever went first is not told any more. */
     static final int FORMER_MAX = 64;
 
+    /** For each thread that sends; a chunk of a snapshot fits. */
+    private static final int KEPT_BYTES_MAX = 2 << 20;
+
+    private final ThreadLocal<BinaryWriter> writers = ThreadLocal.withInitial(BinaryWriter::new);
     private final NodeId self;
     private final Consumer<Envelope> local;
     private final Losses losses;
@@ -165,9 +170,20 @@ public final class RpcTransport implements Transport, AutoCloseable {
         RpcPeer peer = known != null ? known : former.get(to);
         if (peer != null && peer.isBelow(FeatureLevel.of(envelope.message()))) {
             losses.notUnderstood(envelope);
-        } else if (peer == null || !peer.send(MessageCodec.encode(envelope), orderOf(envelope))) {
+        } else if (peer == null || !peer.send(encode(envelope), orderOf(envelope))) {
             losses.undelivered(envelope);
         }
+    }
+
+    /** In memory that is used again, so that a message takes one array. */
+    private byte[] encode(Envelope envelope) {
+        BinaryWriter writer = writers.get();
+        writer.reset();
+        MessageCodec.write(writer, envelope);
+        if (writer.unsafeArray().length > KEPT_BYTES_MAX) {
+            writers.remove();
+        }
+        return writer.toByteArray();
     }
 
     /**

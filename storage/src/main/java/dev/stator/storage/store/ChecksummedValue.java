@@ -31,7 +31,12 @@ final class ChecksummedValue {
     }
 
     static byte[] decode(byte[] key, byte[] stored) throws CorruptItemException {
-        int length = stored.length - CHECKSUM_BYTES;
+        return decode(key, stored, stored.length);
+    }
+
+    /** Of the first bytes of an array, which the result does not share. */
+    static byte[] decode(byte[] key, byte[] stored, int storedBytes) throws CorruptItemException {
+        int length = storedBytes - CHECKSUM_BYTES;
         if (length < 0) {
             throw new CorruptItemException(key);
         }

@@ -338,7 +338,8 @@ public final class RocksPartitionStore implements PartitionStore {
                 Slice upper = new Slice(range.to());
                 RocksIterator iterator = iterator(options, lower, upper)) {
             iterator.seekToFirst();
-            while (iterator.isValid() && visit(iterator, visitor)) {
+            Visit visit = new Visit(iterator, visitor);
+            while (iterator.isValid() && visit.row()) {
                 iterator.next();
             }
             iterator.status();
@@ -356,7 +357,8 @@ public final class RocksPartitionStore implements PartitionStore {
                 Slice upper = new Slice(range.to());
                 RocksIterator iterator = iterator(options, lower, upper)) {
             iterator.seekToLast();
-            while (iterator.isValid() && visit(iterator, visitor)) {
+            Visit visit = new Visit(iterator, visitor);
+            while (iterator.isValid() && visit.row()) {
                 iterator.prev();
             }
             iterator.status();
@@ -370,10 +372,27 @@ public final class RocksPartitionStore implements PartitionStore {
                 items, options.setIterateLowerBound(lower).setIterateUpperBound(upper));
     }
 
-    private static boolean visit(RocksIterator iterator, ItemVisitor visitor)
-            throws CorruptItemException {
-        byte[] key = iterator.key();
-        return visitor.visit(key, ChecksummedValue.decode(key, iterator.value()));
+    /** Values are checked in one array, the longest so far: a row leaves no garbage. */
+    private static final class Visit {
+        private final RocksIterator iterator;
+        private final ItemVisitor visitor;
+        private byte[] stored = {};
+
+        Visit(RocksIterator iterator, ItemVisitor visitor) {
+            this.iterator = iterator;
+            this.visitor = visitor;
+        }
+
+        /** Returns whether the visitor wants more. */
+        boolean row() throws CorruptItemException {
+            int storedBytes = iterator.value(stored);
+            if (storedBytes > stored.length) {
+                stored = iterator.value();
+                storedBytes = stored.length;
+            }
+            byte[] key = iterator.key();
+            return visitor.visit(key, ChecksummedValue.decode(key, stored, storedBytes));
+        }
     }
 
     @Override
@@ -556,7 +575,7 @@ public final class RocksPartitionStore implements PartitionStore {
         @Override
         public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
-            try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
+            try (ReadOptions options = scanOptions()) {
                 ascend(range, options, visitor);
             } finally {
                 viewGuard.leave();
@@ -566,11 +585,16 @@ public final class RocksPartitionStore implements PartitionStore {
         @Override
         public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
-            try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
+            try (ReadOptions options = scanOptions()) {
                 descend(range, options, visitor);
             } finally {
                 viewGuard.leave();
             }
+        }
+
+        /** A copy reads each block once, and is not to push those of clients out of the cache. */
+        private ReadOptions scanOptions() {
+            return new ReadOptions().setSnapshot(snapshot).setFillCache(false);
         }
 
         @Override

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -245,6 +247,30 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
                             PartitionStore.MemoryRead.Known.class,
                             known -> assertThat(known.value()).isEqualTo(key("1")));
         }
+    }
+
+    @Test
+    void aViewIsScannedPastTheCache() throws IOException {
+        store().write(List.of(new StoreBatch(1, 1, row("k"), List.of())));
+        store().flush();
+        try (StoreView view = store().view()) {
+            view.scan(new StoreRange(key("a"), key("z")), (_, _) -> true);
+        }
+        assertThat(store().getFromMemory(key("k")))
+                .isEqualTo(new PartitionStore.MemoryRead.OnDisk());
+    }
+
+    @Test
+    void aScanGivesLongerAndShorterValuesArraysOfTheirOwn() throws IOException {
+        List<byte[]> values =
+                Stream.of("", "22", "1", "4444", "5555", "").map(text -> key(text)).toList();
+        for (int i = 0; i < values.size(); i++) {
+            List<StoreWrite> row = List.of(new StoreWrite.Put(key("k" + i), values.get(i)));
+            store().write(List.of(new StoreBatch(1, i + 1, row, List.of())));
+        }
+        List<byte[]> found = new ArrayList<>();
+        store().scan(new StoreRange(key("a"), key("z")), (_, value) -> found.add(value));
+        assertThat(found).containsExactlyElementsOf(values);
     }
 
     private void crashInPlace() throws IOException {
