@@ -18,6 +18,7 @@ import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.GroupsEnded;
 import dev.stator.core.wire.MetadataMessage.ProgressTold;
 import dev.stator.core.wire.MetadataMessage.PushNodes;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
@@ -221,8 +222,11 @@ public final class AutoAdmin {
             case ReplicasHeld(List<GroupId> groups) -> {
                 if (present != null) {
                     present.held(from, groups);
+                    present.tellEnded(envelope.from());
                 }
             }
+            case GroupsEnded(var groups) ->
+                    List.of(routes, contents, progress).forEach(known -> known.forget(groups));
             case ProgressTold(List<GroupProgress> told) ->
                     told.forEach(report -> progress.put(report, clock.nowNanos));
             case PushNodes(NodeList nodes) -> surroundings.host().nodesKnown(nodes);

@@ -1,12 +1,13 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.replication.GroupId;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -14,7 +15,7 @@ import java.util.function.ToLongFunction;
 /**
  * The latest reports of leaders about their groups. Storage nodes repeat them for ever; one that
  * was not repeated for a while is of a group that is no more, and is forgotten. A report of an
- * earlier leader does not replace that of a later one. Never iterated.
+ * earlier leader does not replace that of a later one.
  */
 final class KnownReports<R> {
     /** A report lives for at least this long, and for at most twice as long. */
@@ -22,8 +23,8 @@ final class KnownReports<R> {
 
     private final Function<R, GroupId> group;
     private final ToLongFunction<R> ballotRound;
-    private Map<GroupId, R> young = new HashMap<>();
-    private Map<GroupId, R> old = new HashMap<>();
+    private NavigableMap<GroupId, R> young = new TreeMap<>();
+    private NavigableMap<GroupId, R> old = new TreeMap<>();
     private long generationEndsNanos;
     private boolean begun;
 
@@ -52,12 +53,19 @@ final class KnownReports<R> {
             begun = true;
             generationEndsNanos = nowNanos + GENERATION_NANOS;
             old = young;
-            young = new HashMap<>();
+            young = new TreeMap<>();
         }
         GroupId of = group.apply(report);
         R known = find(of).orElse(report);
         boolean later = ballotRound.applyAsLong(report) >= ballotRound.applyAsLong(known);
         young.put(of, later ? report : known);
+    }
+
+    void forget(GroupRanges ended) {
+        for (GroupRanges.Range range : ended.ranges()) {
+            range.in(young).clear();
+            range.in(old).clear();
+        }
     }
 
     Optional<R> find(GroupId of) {

@@ -16,7 +16,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Calls the replica of the system group on this node. Only its leader does what is asked, so an
- * auto-admin that was deposed can neither read nor change anything, whatever it believes.
+ * auto-admin that was deposed can neither read nor change anything, whatever it believes. Each call
+ * names its term, and the replica refuses it where it leads in another one.
  */
 final class SystemPartition {
     /** A call that is not answered after this is lost: its outcome is not known. */

@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Change;
@@ -103,6 +104,7 @@ final class TableRecords {
     private final Agenda agenda;
     private final PartWriter partWriter;
     private final Deque<Task> waiting = new ArrayDeque<>();
+    private final EndedGroups ended = new EndedGroups();
     private @Nullable Task current;
     private long writes;
     private boolean inDoubt;
@@ -180,6 +182,11 @@ final class TableRecords {
         return groups.size();
     }
 
+    /** Groups that no table has or will have, a slice in turn. */
+    GroupRanges nextEnded() {
+        return ended.nextSlice(groups.navigableKeySet());
+    }
+
     /** The feature level that is in force. */
     int level() {
         return level;
@@ -204,6 +211,7 @@ final class TableRecords {
 
     /** The current task has ended. */
     void finished() {
+        ended.settled(counters.nextGroup());
         current = null;
         startNext();
     }
@@ -261,10 +269,12 @@ final class TableRecords {
     }
 
     private void confirm(long deadlineNanos, Runnable then, Runnable inVain) {
+        Runnable proved = ended.beginProof();
         partition.call(
                 new PartitionRequest.Get(SystemItems.COUNTERS_KEY, true, Optional.empty()),
                 response -> {
                     if (response instanceof PartitionResponse.Served) {
+                        proved.run();
                         then.run();
                     } else if (agenda.nowNanos() - deadlineNanos >= 0) {
                         inVain.run();
@@ -440,6 +450,7 @@ final class TableRecords {
                 counters.nextTable());
         tables.put(SystemItems.sortKey(record.table().accountId(), record.table().name()), record);
         byId.put(id, record);
+        ended.created(id);
         for (PartitionDescriptor part : record.table().allPartitions()) {
             groups.put(new GroupId(part.groupId()), id);
         }
@@ -556,6 +567,8 @@ final class TableRecords {
                         commit -> {
                             if (commit == Commit.DONE) {
                                 remember(record);
+                            } else if (commit != Commit.REFUSED) {
+                                ended.doubt(record);
                             }
                             then.accept(commit);
                         })

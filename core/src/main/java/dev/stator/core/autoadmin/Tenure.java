@@ -7,11 +7,15 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.DropReplica;
+import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.GroupsEnded;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
@@ -65,6 +69,9 @@ final class Tenure {
     /** Names of nodes that are remembered, of former ones too. */
     private static final int NAMES_MAX = 2 * AddNodeTask.NODES_MAX;
 
+    /** For how long nodes are told one slice of the groups that have ended: each reports once. */
+    private static final long ENDED_SLICE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** What stays from one tenure to the next. */
     record Surroundings(
             Address self,
@@ -99,6 +106,8 @@ final class Tenure {
     private final Journal journal = new Journal(this);
     private final SortedSet<GroupReplica> strangers = new TreeSet<>();
     private final SequencedMap<NodeId, String> names = new LinkedHashMap<>();
+    private GroupsEnded ended = new GroupsEnded(GroupRanges.NONE);
+    private long endedAtNanos;
     private boolean loaded;
     private boolean reloading;
     private long loadedAtNanos;
@@ -107,13 +116,17 @@ final class Tenure {
         this.surroundings = surroundings;
         this.term = term;
         agenda.begin(surroundings.clock().nowNanos());
+        endedAtNanos = nowNanos() - ENDED_SLICE_NANOS;
         retention = new StreamRetention(this);
         rollOver = new ShardRollOver(this);
         relocation = new Relocation(this);
         splitting = new Splitting(this);
         partition =
                 new SystemPartition(
-                        surroundings.self(), agenda, this::newCallId, surroundings.send());
+                        surroundings.self(),
+                        agenda,
+                        () -> PartitionCall.idInTerm(term, newCallId()),
+                        surroundings.send());
         records =
                 new TableRecords(
                         term + "." + surroundings.self().node(),
@@ -613,6 +626,23 @@ final class Tenure {
                     && records.tableOf(group).isEmpty()
                     && strangers.size() < MAX_STRANGERS) {
                 strangers.add(new GroupReplica(group, node));
+            }
+        }
+    }
+
+    /** A shard has told of its replicas, and is told which groups it may forget. */
+    void tellEnded(Address shard) {
+        if (!loaded || records.level() < FeatureLevel.GROUPS_END) {
+            return;
+        }
+        if (nowNanos() - endedAtNanos >= ENDED_SLICE_NANOS) {
+            endedAtNanos = nowNanos();
+            ended = new GroupsEnded(records.nextEnded());
+        }
+        if (!ended.groups().ranges().isEmpty() && records.nodes().find(shard.node()).isPresent()) {
+            send(shard, ended);
+            if (shard.instance() == 0) {
+                send(Address.admin(shard.node()), ended);
             }
         }
     }

@@ -1,7 +1,9 @@
 package dev.stator.core.format;
 
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import java.util.Optional;
 
@@ -11,7 +13,7 @@ public sealed interface ReplicaRecord {
     /** Whether earlier records of the replica are void. */
     default boolean isReset() {
         return switch (this) {
-            case Hosted _, Dropped _ -> true;
+            case Hosted _, Dropped _, Ended _, Forgotten _ -> true;
             case Progress _ -> false;
         };
     }
@@ -24,14 +26,32 @@ public sealed interface ReplicaRecord {
     record Progress(GroupRecord record) implements ReplicaRecord {}
 
     /**
-     * The replica was dropped; earlier records are void. Stays for ever, so that a late request to
-     * host the replica does not bring back a member that has forgotten what it voted for.
+     * The replica was dropped; earlier records are void. Stays until its group has ended, so that a
+     * late request does not bring back a member that has forgotten what it voted for.
      *
      * @param descriptor of what is to be removed from the store
      * @param left of a replica that was removed from its group, and may come back; none where the
      *     group is no more
      */
     record Dropped(ReplicaDescriptor descriptor, Optional<Left> left) implements ReplicaRecord {}
+
+    /**
+     * These groups are no more, and get no replica again. Each shard writes it under a key of its
+     * own, and is given those of all shards at a start, since their number may have changed.
+     */
+    record Ended(GroupRanges groups) implements ReplicaRecord {
+        /** One of the last identifiers, which no group gets; it belongs to that shard. */
+        public static GroupId key(int shard) {
+            return new GroupId((long) shard - GroupId.SHARDS_MAX);
+        }
+
+        public static boolean isKey(GroupId group) {
+            return group.compareTo(key(0)) >= 0;
+        }
+    }
+
+    /** The WAL needs nothing of the group any more: an {@link Ended} before this record has it. */
+    record Forgotten() implements ReplicaRecord {}
 
     /**
      * What the next replica of the group on this node has to know of the one before.

@@ -1,5 +1,6 @@
 package dev.stator.core.format;
 
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
@@ -31,6 +32,8 @@ public final class ReplicaRecordCodec {
     private static final int PROMISED = 3;
     private static final int APPENDED = 4;
     private static final int LEFT = 5;
+    private static final int ENDED = 6;
+    private static final int FORGOTTEN = 7;
     private static final int ENTRY_BYTES_MIN = 2;
 
     /** Flags of an entry: its kind, a command where there is none, and whether a ballot follows. */
@@ -82,6 +85,11 @@ public final class ReplicaRecordCodec {
                 });
             }
             case ReplicaRecord.Progress(GroupRecord progress) -> writeProgress(out, progress);
+            case ReplicaRecord.Ended(GroupRanges groups) -> {
+                out.writeByte(ENDED);
+                groups.write(out);
+            }
+            case ReplicaRecord.Forgotten _ -> out.writeByte(FORGOTTEN);
         }
     }
 
@@ -92,7 +100,11 @@ public final class ReplicaRecordCodec {
                             state.entries();
                     case ReplicaRecord.Progress(GroupRecord.Appended(List<LogEntry> appended)) ->
                             appended;
-                    case ReplicaRecord.Progress _, ReplicaRecord.Dropped _ -> List.of();
+                    case ReplicaRecord.Progress _,
+                            ReplicaRecord.Dropped _,
+                            ReplicaRecord.Ended _,
+                            ReplicaRecord.Forgotten _ ->
+                            List.of();
                 };
         int bytes = HEADER_BYTES;
         for (LogEntry entry : entries) {
@@ -140,6 +152,8 @@ public final class ReplicaRecordCodec {
                                     Optional.of(
                                             new ReplicaRecord.Left(
                                                     readBallot(in), in.readVarint())));
+                    case ENDED -> new ReplicaRecord.Ended(GroupRanges.read(in));
+                    case FORGOTTEN -> new ReplicaRecord.Forgotten();
                     case PROMISED ->
                             new ReplicaRecord.Progress(new GroupRecord.Promised(readBallot(in)));
                     case APPENDED ->

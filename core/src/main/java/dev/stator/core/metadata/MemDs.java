@@ -11,6 +11,7 @@ import dev.stator.core.wire.MetadataMessage.FindGroup;
 import dev.stator.core.wire.MetadataMessage.FindPartition;
 import dev.stator.core.wire.MetadataMessage.FindTable;
 import dev.stator.core.wire.MetadataMessage.GroupFound;
+import dev.stator.core.wire.MetadataMessage.GroupsEnded;
 import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.ProgressTold;
@@ -159,6 +160,7 @@ public final class MemDs {
             }
             case RoutesCompared answer -> repair.answered(from, answer, nowNanos);
             case ReplicasHeld _,
+                    GroupsEnded _,
                     ProgressTold _,
                     AskUsage _,
                     UsageTold _,

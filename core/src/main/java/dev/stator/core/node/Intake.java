@@ -51,7 +51,11 @@ final class Intake {
         return switch (record) {
             case ReplicaRecord.Progress(GroupRecord.Appended(var entries)) -> entries;
             case ReplicaRecord.Hosted hosted -> hosted.state().entries();
-            case ReplicaRecord.Progress _, ReplicaRecord.Dropped _ -> List.of();
+            case ReplicaRecord.Progress _,
+                    ReplicaRecord.Dropped _,
+                    ReplicaRecord.Ended _,
+                    ReplicaRecord.Forgotten _ ->
+                    List.of();
         };
     }
 

@@ -2,6 +2,7 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.wire.Envelope;
+import dev.stator.replication.GroupId;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -33,9 +34,10 @@ final class LogTickets {
         port.appendLog(replica.id(), record);
     }
 
-    void append(ReplicaRecord.Dropped tombstone, @Nullable Runnable then, long nowNanos) {
-        tickets.add(new Ticket(null, then, null, intake.appended(tombstone, nowNanos)));
-        port.appendLog(tombstone.descriptor().group(), tombstone);
+    /** A record that no replica waits for. */
+    void append(GroupId group, ReplicaRecord record, @Nullable Runnable then, long nowNanos) {
+        tickets.add(new Ticket(null, then, null, intake.appended(record, nowNanos)));
+        port.appendLog(group, record);
     }
 
     /** Sends the answer once all that was written so far is durable. */

@@ -4,6 +4,7 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.StreamEntry;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.GroupId;
@@ -30,6 +31,7 @@ final class LoggedReplicas {
      */
     private final SequencedSet<GroupId> unintroduced = new LinkedHashSet<>();
 
+    private GroupRanges ended = GroupRanges.NONE;
     private Map<Long, Long> keptLsns = Map.of();
 
     /** A replica that the log has. */
@@ -61,6 +63,8 @@ final class LoggedReplicas {
                 unintroduced.remove(group);
                 dropped.put(group, tombstone);
             }
+            case ReplicaRecord.Ended(GroupRanges groups) -> ended = ended.with(groups.ranges());
+            case ReplicaRecord.Forgotten _ -> dropped.remove(group);
         }
     }
 
@@ -87,7 +91,12 @@ final class LoggedReplicas {
         return dropped;
     }
 
+    GroupRanges ended() {
+        return ended;
+    }
+
     void clear() {
+        ended = GroupRanges.NONE;
         replicas.clear();
         dropped.clear();
         keptLsns = Map.of();

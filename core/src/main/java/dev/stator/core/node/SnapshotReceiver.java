@@ -88,6 +88,11 @@ final class SnapshotReceiver {
         }
     }
 
+    /** Whether the store has a part of a snapshot of a group that has no replica here. */
+    boolean keepsPartOf(GroupId group) {
+        return orphans.containsKey(group);
+    }
+
     /** The group has a replica here, whose is what the store has. */
     void hosts(GroupId group) {
         orphans.remove(group);

@@ -10,7 +10,10 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Message.PartitionAnswer;
+import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.PartitionResponse.NotLeader;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SplitMessage;
@@ -25,14 +28,12 @@ import dev.stator.replication.RecoveredReplica;
 import dev.stator.replication.ReplicationGroup;
 import dev.stator.replication.Timing;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -67,7 +68,7 @@ public final class StorageShard {
     private final HandOver handOver;
 
     private final NavigableMap<GroupId, HostedReplica> replicas = new TreeMap<>();
-    private final SequencedMap<GroupId, ReplicaRecord.Dropped> dropped = new TreeMap<>();
+    private final Tombstones tombstones;
     private final LoggedReplicas logged;
 
     /** Of groups up to this one the node has lost the logs; {@link #NO_GROUP} where it has not. */
@@ -83,9 +84,6 @@ public final class StorageShard {
     private final AbsentReplicas absent;
     private final SequencedSet<HostedReplica> defective = new LinkedHashSet<>();
     private final Map<HostedReplica, ReplicaRecord.Left> removed = new LinkedHashMap<>();
-
-    /** Groups whose replica was dropped, and may still be in the store. */
-    private final Set<GroupId> leaving = new HashSet<>();
 
     private final List<HostedReplica> unflushed = new ArrayList<>();
     private final PeerWatch peers;
@@ -143,6 +141,7 @@ public final class StorageShard {
         this.logs = new LogBudget(setup.limits(), nowNanos);
         this.intake = new Intake(setup.limits(), port, logs);
         this.tickets = new LogTickets(port, intake);
+        this.tombstones = new Tombstones(this, tickets);
         this.handOver = new HandOver(this, replicas.values());
         this.reports = new Reports(address, port, peers, nowNanos);
         this.routes = reports.routes();
@@ -197,7 +196,7 @@ public final class StorageShard {
     public void start(Map<Long, StorePosition> positions, long now) {
         nowNanos = now;
         logged.checkIntroduced();
-        dropped.putAll(logged.dropped());
+        tombstones.start(logged.dropped(), logged.ended());
         snapshots.receiver().start(storeLostAtStart ? Map.of() : positions);
         if (logged.completeChanges(positions)) {
             port.flushLog(() -> openAll(positions));
@@ -218,8 +217,7 @@ public final class StorageShard {
         snapshots
                 .receiver()
                 .removeUnlessWanted(
-                        dropped.values().stream()
-                                .map(ReplicaRecord.Dropped::descriptor)
+                        tombstones.descriptors().stream()
                                 .filter(left -> positions.containsKey(left.group().value()))
                                 .toList());
         logged.clear();
@@ -259,7 +257,7 @@ public final class StorageShard {
             hostedAtStart.add(descriptor);
             return;
         }
-        if (replicas.containsKey(descriptor.group()) || dropped.containsKey(descriptor.group())) {
+        if (hosts(descriptor.group()) || !tombstones.mayBegin(descriptor.group())) {
             return;
         }
         open(descriptor, null, StorePosition.NONE);
@@ -273,8 +271,8 @@ public final class StorageShard {
     /** The same for a first member of a group that was split off at an LSN; see {@link Splits}. */
     void hostChild(ReplicaDescriptor descriptor, long lsn) {
         GroupId group = descriptor.group();
-        if (replicas.containsKey(group)
-                || dropped.containsKey(group)
+        if (hosts(group)
+                || !tombstones.mayBegin(group)
                 || descriptor.members().stream().noneMatch(m -> m.node().equals(setup.self()))) {
             return;
         }
@@ -291,7 +289,11 @@ public final class StorageShard {
 
     /** The replica of a group, unless it is still to get its first log. */
     Optional<HostedReplica> member(GroupId group) {
-        return Optional.ofNullable(dropped.containsKey(group) ? null : replicas.get(group));
+        return Optional.ofNullable(tombstones.find(group).isPresent() ? null : replicas.get(group));
+    }
+
+    boolean hosts(GroupId group) {
+        return replicas.containsKey(group);
     }
 
     /**
@@ -301,21 +303,13 @@ public final class StorageShard {
      */
     private void join(ReplicaDescriptor descriptor) {
         GroupId group = descriptor.group();
-        ReplicaRecord.Dropped before = dropped.get(group);
-        boolean mayJoin = before == null || (before.left().isPresent() && !leaving.contains(group));
-        if (replicas.containsKey(group) || !mayJoin || tenants.awaitsSplit(descriptor)) {
+        if (hosts(group) || !tombstones.mayJoin(group) || tenants.awaitsSplit(descriptor)) {
             return;
         }
-        if (before == null) { // So that a start finds what is in the store before the log says so.
-            before = new ReplicaRecord.Dropped(descriptor, Optional.of(ReplicaRecord.Left.NOTHING));
-            dropped.put(group, before);
-            tenants.awaitsLog(group);
-            tickets.append(before, () -> tenants.logged(group), nowNanos);
-        }
+        ReplicaRecord.Left left = tombstones.leftTo(descriptor);
         HostedReplica replica =
                 new HostedReplica(this, descriptor, null, false, StorePosition.NONE);
         add(replica);
-        ReplicaRecord.Left left = before.left().orElse(ReplicaRecord.Left.NOTHING);
         if (group.value() <= logsLostUpTo && left.equals(ReplicaRecord.Left.NOTHING)) {
             replica.startWithoutLog(); // Nobody knows what a replica before it has promised.
         } else {
@@ -328,7 +322,7 @@ public final class StorageShard {
      * The replica has its first snapshot, and its log says so: what was before is of no interest.
      */
     void joined(HostedReplica replica) {
-        dropped.remove(replica.id());
+        tombstones.joined(replica.id());
     }
 
     /** The groups of which the log has replicas; to be asked before {@link #start}. */
@@ -352,19 +346,8 @@ public final class StorageShard {
             case Message.Replication(GroupId group, var message) ->
                     onGroupMessage(from, group, message);
             case Message.BetweenNodes(NodeMessage message) -> onNodeMessage(from.node(), message);
-            case Message.PartitionCall call -> {
-                HostedReplica replica = replicas.get(call.group());
-                if (replica == null || !replica.isUsable()) {
-                    absent.handle(
-                            call,
-                            response ->
-                                    answer(
-                                            from,
-                                            new Message.PartitionAnswer(call.callId(), response)));
-                } else {
-                    replica.onCall(from, call);
-                }
-            }
+            case Message.PartitionCall call -> onCall(from, call);
+            case MetadataMessage.GroupsEnded(var groups) -> tombstones.onEnded(groups);
             case Message.HostReplica(long callId, ReplicaDescriptor descriptor) -> {
                 host(descriptor);
                 if (from.role() != Address.Role.STORAGE) { // A leader hears it from the replica.
@@ -399,6 +382,21 @@ public final class StorageShard {
             default ->
                     throw new IllegalArgumentException(
                             "not a message for a storage node: " + envelope);
+        }
+    }
+
+    private void onCall(Address from, Message.PartitionCall call) {
+        HostedReplica replica = replicas.get(call.group());
+        if (replica == null || !replica.isUsable()) {
+            absent.handle(call, said -> answer(from, new PartitionAnswer(call.callId(), said)));
+        } else if (from.role() == Address.Role.ADMIN
+                && from.node().equals(setup.self())
+                && replica.leads()
+                && !call.isOfTerm(replica.ballotRound())) {
+            // Since that term another auto-admin may have said that what it writes has ended.
+            answer(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
+        } else {
+            replica.onCall(from, call);
         }
     }
 
@@ -516,10 +514,8 @@ public final class StorageShard {
     public void checkpoint(GroupId group, long now) {
         nowNanos = now;
         HostedReplica replica = replicas.get(group);
-        ReplicaRecord.Dropped tombstone = dropped.get(group);
-        if (tombstone != null) { // Also of a replica that is about to have a successor.
-            tickets.append(tombstone, null, nowNanos);
-        } else if (replica != null) {
+        // A replica that joins has only a tombstone until it has its first log.
+        if (!tombstones.checkpoint(group) && replica != null) {
             checkpoints.want(replica, now);
         }
     }
@@ -624,17 +620,7 @@ public final class StorageShard {
         checkpoints.forget(replica);
         routes.holdsNoMore(group);
         replica.stop();
-        ReplicaRecord.Dropped tombstone = new ReplicaRecord.Dropped(replica.descriptor(), left);
-        dropped.put(group, tombstone);
-        leaving.add(group);
-        // Only once the tombstone is durable: the log cannot be replayed on a store without items.
-        tickets.append(
-                tombstone,
-                () -> {
-                    tenants.remove(replica);
-                    leaving.remove(group);
-                },
-                nowNanos);
+        tombstones.bury(replica, left);
     }
 
     /** The replica is no member any more, and goes once the present event is done. */
@@ -736,6 +722,11 @@ public final class StorageShard {
     /** What the logs of all replicas held when that was last looked at. */
     public long logBytes() {
         return logs.bytes();
+    }
+
+    /** Of replicas that were dropped, and are not forgotten yet. */
+    public List<ReplicaDescriptor> tombstones() {
+        return tombstones.descriptors();
     }
 
     /** Of keys and values that snapshots have brought in this run. */

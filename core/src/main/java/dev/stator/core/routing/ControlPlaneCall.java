@@ -134,6 +134,10 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
 
     private void end(AdminResponse response) {
         ended = true;
+        if (request instanceof AdminRequest.DeleteTable
+                && response instanceof AdminResponse.Table deleted) {
+            core.directory().forget(deleted.table());
+        }
         receiver.accept(response);
     }
 

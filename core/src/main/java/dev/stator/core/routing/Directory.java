@@ -220,8 +220,19 @@ final class Directory {
         TableKey key = new TableKey(table.accountId(), table.name());
         CachedTable cached = tables.get(key);
         if (cached != null && cached.table.id().equals(table.id())) {
-            tables.remove(key);
+            remove(key);
         }
+    }
+
+    private void remove(TableKey key) {
+        CachedTable cached = tables.remove(key);
+        if (cached != null) {
+            removePartitions(cached.table);
+        }
+    }
+
+    private void removePartitions(TableDescriptor table) {
+        table.partitionsByOwner().keySet().forEach(partitions::remove);
     }
 
     /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
@@ -256,10 +267,19 @@ final class Directory {
                         || known.asOf.nanos - found.asOf.nanos > 0)) {
             return;
         }
-        tables.put(key, found);
-        if (tables.size() > RouterLimits.MAX_CACHED_TABLES) {
-            tables.remove(tables.firstEntry().getKey());
+        if (known != null && !known.table.id().equals(found.table.id())) {
+            removePartitions(known.table);
         }
+        tables.put(key, found);
+        // Only while MemDS answers: without it, what it told last is all there is.
+        while (tables.size() > RouterLimits.MAX_CACHED_TABLES
+                || (found.isSure && isUnused(tables.firstEntry().getValue(), found.asOf))) {
+            remove(tables.firstEntry().getKey());
+        }
+    }
+
+    private static boolean isUnused(CachedTable cached, Moment at) {
+        return at.nanos - cached.asOf.nanos >= RouterLimits.MAX_UNUSED_NANOS;
     }
 
     /** A question to one MemDS node after the other until one knows. */
@@ -374,7 +394,7 @@ final class Directory {
             answer.table()
                     .ifPresentOrElse(
                             table -> cache(key, new CachedTable(table, askedAt, true)),
-                            () -> tables.remove(key));
+                            () -> remove(key));
             found(answer.table());
         }
 

@@ -157,6 +157,14 @@ final class PartitionMap {
         }
     }
 
+    /** All of a table, or of an index. */
+    void remove(TableId table) {
+        TreeMap<PlacementKey, PartitionRoute> partitions = tables.remove(table);
+        if (partitions != null) {
+            partitions.values().forEach(route -> leastRecentFirst.remove(route.group()));
+        }
+    }
+
     /** MemDS knows no such partition. */
     void remove(TableId table, Spot spot) {
         PartitionRoute route = find(table, spot);

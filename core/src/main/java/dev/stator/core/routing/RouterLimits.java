@@ -43,6 +43,9 @@ public record RouterLimits(
     /** At the bound the least recently used one is forgotten. */
     static final int MAX_CACHED_PARTITIONS = 100_000;
 
+    /** A table that was not used for so long is forgotten: it may have been deleted. */
+    static final long MAX_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     /** Times that one call follows a replica's word on who leads before it backs off. */
     static final int MAX_REDIRECTS = 3;
 }

@@ -23,7 +23,7 @@ import java.util.List;
  *     their stream goes on
  * 5   snapshots as files of the store, racks, placement by space and load
  * 6   splits, partitions as items of their own, tables told to MemDS in pieces
- * 7   backlogs of members in the change log
+ * 7   backlogs of members in the change log, ranges of groups that have ended
  * </pre>
  */
 public final class FeatureLevel {
@@ -53,6 +53,9 @@ public final class FeatureLevel {
 
     /** All nodes name their authority when they connect, so a node answers nobody who does not. */
     public static final int SILENT_PORT = 7;
+
+    /** Nodes are told which groups have ended, and their WALs forget these. */
+    public static final int GROUPS_END = 7;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = BACKLOG;
@@ -99,6 +102,9 @@ public final class FeatureLevel {
                 case SnapshotMessage.SnapshotTaken _ -> FIRST;
                 case SnapshotMessage.SnapshotRefused _ -> SPLITS;
             };
+        }
+        if (message instanceof MetadataMessage.GroupsEnded) {
+            return GROUPS_END;
         }
         if (isAboutPartitionsApart(message)) {
             return PARTITIONS_APART;

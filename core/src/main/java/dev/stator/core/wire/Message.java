@@ -48,6 +48,8 @@ public sealed interface Message
                     IndexMessage.ChangesNotTaken _ ->
                     role == Address.Role.STORAGE;
             case PartitionAnswer _ -> role == Address.Role.ROUTER || role == Address.Role.ADMIN;
+            case MetadataMessage.GroupsEnded _ ->
+                    role == Address.Role.STORAGE || role == Address.Role.ADMIN;
             case MetadataMessage.PushRoutes _ ->
                     role == Address.Role.MEMDS || role == Address.Role.ADMIN;
             case MetadataMessage.PushTables _,
@@ -108,7 +110,16 @@ public sealed interface Message
 
     /** A router, or auto-admin for the system group, calls a replica. */
     record PartitionCall(long callId, GroupId group, PartitionRequest<?> request)
-            implements Message {}
+            implements Message {
+        /** The identifier of a call of auto-admin, whose upper half names its term. */
+        public static long idInTerm(long term, long number) {
+            return term << Integer.SIZE | Integer.toUnsignedLong((int) number);
+        }
+
+        public boolean isOfTerm(long term) {
+            return callId == idInTerm(term, callId);
+        }
+    }
 
     record PartitionAnswer(long callId, PartitionResponse response) implements Message {}
 

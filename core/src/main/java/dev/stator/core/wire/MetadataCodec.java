@@ -41,6 +41,7 @@ final class MetadataCodec {
     private static final int GROUP_FOUND = 22;
     private static final int COMPARE_ROUTES = 23;
     private static final int ROUTES_COMPARED = 24;
+    private static final int GROUPS_ENDED = 25;
 
     private static final int SPOT_AT = 1;
     private static final int SPOT_BELOW = 2;
@@ -84,6 +85,7 @@ final class MetadataCodec {
             }
             case MetadataMessage.PushTables push -> writePush(writer, PUSH_TABLES, push);
             case MetadataMessage.PushPieces push -> writePieces(writer, push);
+            case MetadataMessage.GroupsEnded(var groups) -> writeEnded(writer, groups);
             case MetadataMessage.FindGroup question -> writeFindGroup(writer, question);
             case MetadataMessage.GroupFound answer -> writeGroupFound(writer, answer);
             case MetadataMessage.CompareRoutes question -> writeCompare(writer, question);
@@ -143,6 +145,11 @@ final class MetadataCodec {
         Fields.writeList(writer, push.pieces(), MetadataCodec::write);
     }
 
+    private static void writeEnded(BinaryWriter writer, GroupRanges groups) {
+        writer.writeByte(GROUPS_ENDED);
+        groups.write(writer);
+    }
+
     private static void writeFindGroup(BinaryWriter writer, MetadataMessage.FindGroup question) {
         writer.writeByte(FIND_GROUP);
         writer.writeVarint(question.callId());
@@ -189,6 +196,7 @@ final class MetadataCodec {
                     new MetadataMessage.ContentsCounted(
                             Fields.readList(
                                     reader, CONTENTS_BYTES_MIN, MetadataCodec::readContents));
+            case GROUPS_ENDED -> new MetadataMessage.GroupsEnded(GroupRanges.read(reader));
             case PUSH_TABLES -> readPush(reader);
             case PUSH_PIECES ->
                     new MetadataMessage.PushPieces(

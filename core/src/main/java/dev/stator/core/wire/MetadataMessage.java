@@ -91,6 +91,12 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
+     * Auto-admin answers {@link ReplicasHeld} with groups that no table has or will ever have, a
+     * slice in turn. It tells the auto-admin of that node the same.
+     */
+    record GroupsEnded(GroupRanges groups) implements MetadataMessage {}
+
+    /**
      * A table as MemDS holds it.
      *
      * @param table takes requests; with all its partitions, or in {@link PushPieces} its outline

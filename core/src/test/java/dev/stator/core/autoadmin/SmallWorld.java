@@ -13,6 +13,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.IndexMessage.DefineTable;
 import dev.stator.core.wire.IndexMessage.EndShard;
 import dev.stator.core.wire.IndexMessage.TableDefined;
@@ -27,6 +28,7 @@ import dev.stator.core.wire.Message.ReplicaDropped;
 import dev.stator.core.wire.Message.ReplicaHosted;
 import dev.stator.core.wire.MetadataMessage.FindTable;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.GroupsEnded;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
 import dev.stator.core.wire.MetadataMessage.TableFound;
@@ -34,6 +36,8 @@ import dev.stator.core.wire.NodeUsage;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitMessage.SplitDecided;
+import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
@@ -53,6 +57,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -84,6 +89,9 @@ final class SmallWorld {
         MemDs memDs;
         boolean up = true;
         long toldMillis;
+
+        /** In which its replica of the system group has led last. */
+        long round;
 
         /** What it answers when it is asked. */
         NodeUsage usage = NodeUsage.NONE;
@@ -175,6 +183,12 @@ final class SmallWorld {
     long interruptAt = -1;
 
     Runnable interrupt = () -> {};
+
+    /** What a parent answers when it is asked to split. */
+    Function<SplitPartition, Optional<SplitDecided>> splits = _ -> Optional.empty();
+
+    /** All that any node was told. */
+    GroupRanges ended = GroupRanges.NONE;
 
     /** Told of each request to drop a replica. */
     Runnable whenDropping = () -> {};
@@ -350,9 +364,22 @@ final class SmallWorld {
             }
             case ChangeMembers change -> changeMembers(host, change);
             case TellRemoved _ -> {}
+            case GroupsEnded(GroupRanges groups) -> {
+                ended = ended.with(groups.ranges());
+                checkNoneHasEnded();
+            }
+            case SplitPartition split ->
+                    splits.apply(split).ifPresent(said -> reply(envelope, said));
             case DefineTable define -> defined(host, envelope, define);
             case EndShard end -> endShard(host, envelope, end);
             case Message other -> throw new AssertionError("not expected: " + other);
+        }
+    }
+
+    private void checkNoneHasEnded() {
+        for (TableRecord record : store.tables()) {
+            assertThat(record.replicas()).noneMatch(replica -> ended.contains(replica.group()));
+            assertThat(record.splits()).noneMatch(split -> ended.contains(split.child()));
         }
     }
 
@@ -427,7 +454,7 @@ final class SmallWorld {
         if (call.request() instanceof PartitionRequest.FindKeptChanges) {
             return new PartitionResponse.KeptChanges(changesKeptUntilMillis);
         }
-        if (!systemLeader.equals(Optional.of(host.node))) {
+        if (!systemLeader.equals(Optional.of(host.node)) || !call.isOfTerm(host.round)) {
             return new PartitionResponse.NotLeader(systemLeader);
         }
         if (chance(faults.unknownOutcomes)) {
@@ -528,6 +555,7 @@ final class SmallWorld {
     }
 
     private void tell(Host host, long round, boolean leading) {
+        host.round = round;
         int delay = faults.maxDelayMillis * (leading ? 1 : 3);
         host.toldMillis = Math.max(host.toldMillis, nowMillis + random.nextInt(delay));
         AutoAdmin told = host.admin;
@@ -664,6 +692,7 @@ final class SmallWorld {
 
     /** Every table is active and complete, every MemDS node knows it, and nothing else is left. */
     void checkSettled() {
+        checkNoneHasEnded();
         TreeSet<GroupReplica> wanted = new TreeSet<>();
         for (TableRecord record : store.tables()) {
             assertThat(record.status()).as("%s", record).isEqualTo(TableStatus.ACTIVE);

@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.operations.api.DeleteTableRequest;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.tables.DeleteTableOperation;
 import dev.stator.core.routing.LittleCluster.Client;
 import dev.stator.core.routing.LittleCluster.End;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.TableContents;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
@@ -97,6 +101,50 @@ class DirectoryTest {
         assertThat(own.questions()).isEqualTo(6);
         cluster.silentMemDs.addAll(cluster.memDs.keySet());
         assertThat(get(1).end()).isNull();
+    }
+
+    /** Whether the router has the route of a key that was read. */
+    private boolean knowsRoute() {
+        List<Boolean> known = new ArrayList<>();
+        PlacementKey key = PlacementKey.of(new AttributeValue.S("key-1"));
+        cluster.start(context -> {
+            known.add(context.knownGroup(TABLE, key).isPresent());
+            context.answer(LittleCluster.DONE);
+        });
+        return known.getFirst();
+    }
+
+    private void find(String name) {
+        cluster.start(context -> context.findTable(name, _ -> context.answer(LittleCluster.DONE)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted here", "denied", "replaced", "unused"})
+    void routesGoWithTheirTable(String how) {
+        cluster.inPieces(TABLE);
+        cluster.replica = (_, _) -> new PartitionResponse.Got(Optional.empty(), 0);
+        cluster.admin = (_, _) -> new AdminResponse.Table(TABLE, TableContents.NONE);
+        get(1);
+        cluster.advance(200);
+        TableDescriptor other = active(how.equals("replaced") ? "orders" : "other", 8, 50);
+        cluster.inPieces(other);
+        assertThat(knowsRoute()).isTrue();
+
+        switch (how) {
+            case "deleted here" ->
+                    cluster.start(context ->
+                            DeleteTableOperation.start(new DeleteTableRequest("orders"), context));
+            case "unused" -> {
+                find("other");
+                assertThat(knowsRoute()).isTrue();
+                cluster.advance((int) (RouterLimits.MAX_UNUSED_NANOS / 1_000_000));
+                cluster.inPieces(other);
+                find("other");
+            }
+            default -> find("orders");
+        }
+
+        assertThat(knowsRoute()).isFalse();
     }
 
     private List<Optional<PartitionDescriptor>> partitionOf(long group) {

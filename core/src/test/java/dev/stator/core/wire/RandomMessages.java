@@ -135,6 +135,7 @@ final class RandomMessages {
                     NodeRoles.of(
                             (NodeRole) value(NodeRole.class), (NodeRole) value(NodeRole.class));
             case "PlacementKey" -> new PlacementKey(Bytes.wrap(bytes()));
+            case "GroupRanges" -> new GroupRanges(many(this::groups));
             case "KeyRange" -> range();
             case "StoreRange" -> storeRange();
             case "TableDescriptor" -> table();
@@ -185,6 +186,11 @@ final class RandomMessages {
                         ? Optional.of((ShardName) value(ShardName.class))
                         : Optional.empty();
         return new ShardLine(origin, openings, first.untilLsn());
+    }
+
+    private GroupRanges.Range groups() {
+        long first = 2 + (random.nextLong() >>> random.nextInt(2, 64));
+        return new GroupRanges.Range(first, first + random.nextInt(300));
     }
 
     private StoreRange storeRange() {

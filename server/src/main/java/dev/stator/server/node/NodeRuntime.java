@@ -1,5 +1,7 @@
 package dev.stator.server.node;
 
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.store.StorePosition;
@@ -294,13 +296,19 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {
             GroupId group = new GroupId(groupId);
-            lastGroup = Math.max(lastGroup, groupId);
-            shards.get(shardOf(group)).recover(group, payload);
+            if (ReplicaRecord.Ended.isKey(group)
+                    && ReplicaRecordCodec.decode(payload) instanceof ReplicaRecord.Ended ended) {
+                ended.groups().ranges().forEach(r -> lastGroup = Math.max(lastGroup, r.last()));
+                shards.forEach(shard -> shard.recover(group, payload));
+            } else {
+                lastGroup = Math.max(lastGroup, groupId);
+                shards.get(shardOf(group)).recover(group, payload);
+            }
         }
 
         @Override
         public void forgotten(long groupId) {
-            throw new IllegalStateException("this version never forgets a group: " + groupId);
+            record(groupId, true, ReplicaRecordCodec.encode(new ReplicaRecord.Forgotten()));
         }
     }
 

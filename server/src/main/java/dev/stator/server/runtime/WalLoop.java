@@ -135,6 +135,10 @@ public final class WalLoop implements RecordLog {
     }
 
     private void append(GroupId group, ReplicaRecord record) throws IOException {
+        if (record instanceof ReplicaRecord.Forgotten) {
+            wal.forget(group.value());
+            return;
+        }
         encoding.reset();
         ReplicaRecordCodec.write(encoding, record);
         wal.append(group.value(), record.isReset(), encoding.unsafeArray(), encoding.size());

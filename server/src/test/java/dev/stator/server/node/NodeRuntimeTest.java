@@ -2,12 +2,15 @@ package dev.stator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.MetadataMessage.FindTable;
 import dev.stator.core.wire.MetadataMessage.TableFound;
 import dev.stator.core.wire.PartitionRequest;
@@ -25,16 +28,21 @@ import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.WrongMessages;
 import dev.stator.server.transport.Transport;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.wal.WalVisitor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +76,10 @@ class NodeRuntimeTest {
     }
 
     private NodeRuntime open(NodeFiles files) throws IOException {
+        return open(files, 1);
+    }
+
+    private NodeRuntime open(NodeFiles files, int shards) throws IOException {
         List<ClusterNode> cluster =
                 List.of(
                         new ClusterNode(files.nodeId(), "a"),
@@ -78,7 +90,7 @@ class NodeRuntimeTest {
                         "node-a",
                         files.nodeId(),
                         cluster,
-                        1,
+                        shards,
                         Timing.DEFAULT,
                         RouterCaches.ELSEWHERE),
                 files,
@@ -119,6 +131,80 @@ class NodeRuntimeTest {
             assertThat(router.status().orElseThrow().replicas()).isEmpty();
         }
         assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void theLogForgetsGroupsThatHaveEndedAndTheyStayAway(@TempDir Path directory) throws Exception {
+        node.close();
+        List<ReplicaDescriptor> replicas = start(directory, 1);
+        for (ReplicaDescriptor replica : replicas) {
+            send(Address.storage(self), new Message.HostReplica(1, replica));
+            send(Address.storage(self), new Message.DropReplica(1, replica.group()));
+        }
+        awaitLog(2);
+        GroupRanges ended = new GroupRanges(List.of(new GroupRanges.Range(2, 500)));
+        send(Address.storage(self), new MetadataMessage.GroupsEnded(ended));
+        awaitLog(3);
+        CountDownLatch flushed = new CountDownLatch(1);
+        node.storeLoop().flush(flushed::countDown);
+        assertThat(flushed.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+        awaitLog(4);
+        node.close();
+        assertThat(groupsInLog(directory))
+                .containsExactlyInAnyOrder(GroupId.SYSTEM, ReplicaRecord.Ended.key(0));
+
+        start(directory, 4);
+        replicas.forEach(late -> send(Address.storage(self), new Message.HostReplica(5, late)));
+        assertThat(node.status().orElseThrow().replicas()).hasSize(1);
+        assertThat(node.lastGroup()).isEqualTo(500);
+        assertThat(failures).isEmpty();
+        node.close();
+    }
+
+    /** Returns replicas that the node could host. */
+    private List<ReplicaDescriptor> start(Path directory, int shards) throws IOException {
+        NodeFiles files = NodeFiles.open(directory);
+        self = files.nodeId();
+        node = open(files, shards);
+        node.start();
+        List<Member> members =
+                Stream.of(self, new NodeId(0, 2), new NodeId(0, 3))
+                        .map(member -> new Member(member, Member.Role.STORAGE))
+                        .toList();
+        return LongStream.range(2, 100)
+                .mapToObj(id -> new ReplicaDescriptor(new GroupId(id), id, KeyRange.ALL, members))
+                .toList();
+    }
+
+    /** Until all that the shard has written is durable. */
+    private void awaitLog(long callId) throws InterruptedException {
+        GroupId none = new GroupId(1_000);
+        awaitAnswer(
+                () -> {
+                    toRouter.clear();
+                    send(Address.storage(self), new Message.DropReplica(callId, none));
+                },
+                new Message.ReplicaDropped(callId, none)::equals);
+    }
+
+    private static Set<GroupId> groupsInLog(Path directory) throws IOException {
+        Set<GroupId> groups = new TreeSet<>();
+        WalVisitor visitor =
+                new WalVisitor() {
+                    @Override
+                    public void record(long groupId, boolean reset, byte[] payload) {
+                        groups.add(new GroupId(groupId));
+                    }
+
+                    @Override
+                    public void forgotten(long groupId) {
+                        groups.remove(new GroupId(groupId));
+                    }
+                };
+        try (NodeFiles files = NodeFiles.open(directory)) {
+            files.openWal(visitor).close();
+        }
+        return groups;
     }
 
     @AfterEach

@@ -154,6 +154,9 @@ public final class AtRestChecker {
             if (node.damaged()) {
                 continue;
             }
+            if (node.tombstones().stream().anyMatch(left -> !groups.containsKey(left.group()))) {
+                return Optional.of(node.name() + " remembers a group that is no more");
+            }
             for (Map.Entry<Long, StorePosition> position :
                     node.store().appliedPositions().entrySet()) {
                 GroupId group = new GroupId(position.getKey());

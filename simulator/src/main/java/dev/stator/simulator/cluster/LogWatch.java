@@ -47,7 +47,11 @@ final class LogWatch {
                 lastLsn.put(group, checkpoint.baseLsn() + checkpoint.entries().size());
                 yield false;
             }
-            case ReplicaRecord.Progress _, ReplicaRecord.Dropped _ -> false;
+            case ReplicaRecord.Progress _,
+                    ReplicaRecord.Dropped _,
+                    ReplicaRecord.Ended _,
+                    ReplicaRecord.Forgotten _ ->
+                    false;
         };
     }
 

@@ -1,5 +1,7 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
@@ -8,6 +10,7 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
@@ -128,12 +131,13 @@ final class NodeProcess {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {
             GroupId group = new GroupId(groupId);
-            shardOf(group).recover(group, payload);
+            (ReplicaRecord.Ended.isKey(group) ? shards : List.of(shardOf(group)))
+                    .forEach(shard -> shard.recover(group, payload));
         }
 
         @Override
         public void forgotten(long groupId) {
-            throw new IllegalStateException("this version never forgets a group: " + groupId);
+            record(groupId, true, ReplicaRecordCodec.encode(new ReplicaRecord.Forgotten()));
         }
     }
 
@@ -186,6 +190,15 @@ final class NodeProcess {
         memDs.become(node.known().nodes());
         admin.start();
         router.start();
+        deliverLate(node.forgotten().lateRequests());
+    }
+
+    /** Requests for replicas of groups that this node has forgotten. */
+    void deliverLate(List<Envelope> requests) {
+        for (Envelope request : requests) {
+            node.simulation().happened(RareEvent.FORGOTTEN_GROUP_ASKED_FOR);
+            after(0, () -> dispatch(request));
+        }
     }
 
     boolean started() {
@@ -233,6 +246,10 @@ final class NodeProcess {
         List<ReplicaStatus> all = new ArrayList<>();
         shards.forEach(shard -> all.addAll(shard.status()));
         return all;
+    }
+
+    List<ReplicaDescriptor> tombstones() {
+        return shards.stream().flatMap(shard -> shard.tombstones().stream()).toList();
     }
 
     int openViews() {

@@ -15,6 +15,7 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
@@ -172,6 +173,10 @@ final class ShardProcess implements ShardPort {
                 });
     }
 
+    List<ReplicaDescriptor> tombstones() {
+        return shard.tombstones();
+    }
+
     int openViews() {
         return openViews;
     }
@@ -215,6 +220,7 @@ final class ShardProcess implements ShardPort {
 
     void deliver(Envelope envelope) {
         inFlight.arriving(envelope);
+        process.node().forgotten().arriving(envelope);
         plant.arriving(envelope).ifPresent(this::take);
     }
 
@@ -277,9 +283,10 @@ final class ShardProcess implements ShardPort {
                                         && CommandCodec.isSplit(entry.payload()))) {
             process.node().cluster().writesSplit(process.node());
         }
+        process.node().forgotten().written(group, record);
         log.appended(group, written);
         watch.written(group, written);
-        process.wal().append(index, group, record.isReset(), written);
+        process.wal().append(index, group, record, written);
     }
 
     @Override

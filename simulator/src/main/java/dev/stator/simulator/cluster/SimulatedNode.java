@@ -13,6 +13,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
@@ -79,6 +80,7 @@ public final class SimulatedNode {
     private final SplittableRandom random;
     private final SimulatedDisk disk = new SimulatedDisk();
     private final NodeClock clock;
+    private final ForgottenGroups forgotten = new ForgottenGroups();
     private MemoryPartitionStore store = new MemoryPartitionStore();
     private NodeConditions conditions;
     private long wallSkewMillis;
@@ -169,6 +171,10 @@ public final class SimulatedNode {
         return bug().timing(cluster.setup().timing(), first);
     }
 
+    ForgottenGroups forgotten() {
+        return forgotten;
+    }
+
     NodeConditions conditions() {
         return conditions;
     }
@@ -232,6 +238,11 @@ public final class SimulatedNode {
     /** What its router has not ended; nothing where it is down. */
     public Optional<String> busyRouter() {
         return Optional.ofNullable(process).flatMap(running -> running.router().unsettled());
+    }
+
+    /** Replicas that it has dropped, and remembers. */
+    public List<ReplicaDescriptor> tombstones() {
+        return process == null ? List.of() : process.tombstones();
     }
 
     /** Views of the store that are held open, each of which keeps old files from being deleted. */
@@ -356,6 +367,7 @@ public final class SimulatedNode {
         store = store.crash(kept);
         if (bug() == PlantedBug.WIPED_DISK_VOTES) {
             disk.wipe();
+            forgotten.clear();
             store = new MemoryPartitionStore();
         }
         cluster.observer().crashed(this);
@@ -369,6 +381,7 @@ public final class SimulatedNode {
         if (process == null) {
             damaged = true;
             disk.wipe();
+            forgotten.clear();
             store = new MemoryPartitionStore();
             simulation().happened(RareEvent.DIRECTORY_WIPED);
         }
@@ -443,6 +456,7 @@ public final class SimulatedNode {
         if (process == null && kept != null) {
             damaged = true;
             disk.restore(kept.image());
+            forgotten.clear();
             store = kept.store().copyOfDurable();
             simulation().happened(RareEvent.DISK_RESTORED);
         }

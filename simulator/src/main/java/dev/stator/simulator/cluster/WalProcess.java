@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.format.ReplicaRecord;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
@@ -33,13 +34,14 @@ final class WalProcess {
         void wantsCheckpoint(GroupId group);
     }
 
-    private record Append(int shard, GroupId group, boolean reset, byte[] record) {}
+    private record Append(int shard, GroupId group, ReplicaRecord kind, byte[] record) {}
 
     private final NodeProcess process;
     private final SharedWal wal;
     private final Listener listener;
     private final SplittableRandom random;
     private final ArrayDeque<Append> appends = new ArrayDeque<>();
+    private final ArrayDeque<GroupId> forgetting = new ArrayDeque<>();
     private final long[] recordsSynced;
     private boolean busy;
     private int syncsSinceReclaim;
@@ -55,8 +57,8 @@ final class WalProcess {
         }
     }
 
-    void append(int shard, GroupId group, boolean reset, byte[] record) {
-        appends.add(new Append(shard, group, reset, record));
+    void append(int shard, GroupId group, ReplicaRecord kind, byte[] record) {
+        appends.add(new Append(shard, group, kind, record));
         if (!busy) {
             busy = true;
             process.after(0, this::writeBatch);
@@ -67,7 +69,12 @@ final class WalProcess {
         try {
             boolean[] touched = new boolean[recordsSynced.length];
             for (Append next = appends.poll(); next != null; next = appends.poll()) {
-                wal.append(next.group().value(), next.reset(), next.record());
+                if (next.kind() instanceof ReplicaRecord.Forgotten) {
+                    wal.forget(next.group().value());
+                    forgetting.add(next.group());
+                } else {
+                    wal.append(next.group().value(), next.kind().isReset(), next.record());
+                }
                 recordsSynced[next.shard()]++;
                 touched[next.shard()] = true;
             }
@@ -84,6 +91,9 @@ final class WalProcess {
     private void syncBatch(boolean[] touched) {
         try {
             wal.sync();
+            while (!forgetting.isEmpty()) {
+                process.deliverLate(process.node().forgotten().forgot(forgetting.remove()));
+            }
             for (int shard = 0; shard < touched.length; shard++) {
                 listener.durable(shard, recordsSynced[shard]);
             }

@@ -36,7 +36,10 @@ final class ReplicaLogs {
                 append(fresh, checkpoint.entries());
                 logs.put(group, fresh);
             }
-            case ReplicaRecord.Progress _, ReplicaRecord.Dropped _ -> {}
+            case ReplicaRecord.Progress _,
+                    ReplicaRecord.Dropped _,
+                    ReplicaRecord.Ended _,
+                    ReplicaRecord.Forgotten _ -> {}
         }
     }
 

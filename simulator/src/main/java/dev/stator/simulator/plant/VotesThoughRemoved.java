@@ -44,7 +44,7 @@ final class VotesThoughRemoved implements ShardPlant {
                 }
             }
             case ReplicaRecord.Hosted _ -> removed.remove(group);
-            case ReplicaRecord.Progress _ -> {}
+            case ReplicaRecord.Progress _, ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ -> {}
         }
     }
 

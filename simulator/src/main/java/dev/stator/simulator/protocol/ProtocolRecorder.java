@@ -139,7 +139,8 @@ public final class ProtocolRecorder implements ClusterObserver {
             return switch (ReplicaRecordCodec.decode(record)) {
                 case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint) -> checkpoint;
                 case ReplicaRecord.Progress(GroupRecord progress) -> progress;
-                case ReplicaRecord.Dropped _ -> null;
+                case ReplicaRecord.Dropped _, ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ ->
+                        null;
             };
         }
 

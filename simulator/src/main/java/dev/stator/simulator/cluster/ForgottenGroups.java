@@ -1,0 +1,60 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.MembershipMessage;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The groups that the WAL of one disk has forgotten, and the requests that once gave it their
+ * replicas. These come again, later than any network would bring them: as soon as the group is
+ * forgotten, and at every start.
+ */
+final class ForgottenGroups {
+    private final Map<GroupId, Envelope> requests = new TreeMap<>();
+    private final SortedMap<GroupId, List<Envelope>> forgotten = new TreeMap<>();
+
+    void arriving(Envelope envelope) {
+        Message message = envelope.message();
+        GroupId group = message.addressee();
+        if (group != null
+                && (message instanceof Message.HostReplica
+                        || message instanceof SplitMessage.HostChild
+                        || message instanceof MembershipMessage.JoinGroup)) {
+            requests.put(group, envelope);
+        }
+    }
+
+    /** The WAL has durably forgotten a group; returns the requests that come again. */
+    List<Envelope> forgot(GroupId group) {
+        Envelope request = requests.remove(group);
+        return forgotten.computeIfAbsent(
+                group, _ -> request == null ? List.of() : List.of(request));
+    }
+
+    List<Envelope> lateRequests() {
+        List<Envelope> all = new ArrayList<>();
+        forgotten.values().forEach(all::addAll);
+        return all;
+    }
+
+    /** Stops the node, which is a violation, where a forgotten group has a replica again. */
+    void written(GroupId group, ReplicaRecord record) {
+        if (forgotten.containsKey(group)) {
+            throw new IllegalStateException(
+                    "%s was forgotten, and is back: %s".formatted(group, record));
+        }
+    }
+
+    /** The disk is another one, or what it was earlier. */
+    void clear() {
+        forgotten.clear();
+    }
+}
