@@ -79,7 +79,6 @@ VARIABLES
     prepared,     \* ballots for which a Prepare was sent
     promises,     \* Promise messages: [from, ballot, lastLsn, lastBallot, trimmedLsn]
     proposed,     \* by ballot: the log of its leader, empty before there was one
-    sentAbove,    \* by ballot: what its leader could not send any more, since its log was cut
     announced,    \* by ballot: the highest committed LSN its leader has sent
     trims,        \* by ballot: the highest trim LSN its leader has sent
     accepted,     \* by replica and ballot: the highest LSN confirmed (Accepted)
@@ -89,7 +88,7 @@ VARIABLES
 acceptors == <<promised, log, base, committed, held>>
 disks     == <<disk, unsynced>>
 leaderships == <<campaign, leads, holds>>
-sending   == <<proposed, sentAbove, announced, trims>>
+sending   == <<proposed, announced, trims>>
 messages  == <<prepared, promises, accepted, sending>>
 vars == <<acceptors, disks, flushed, leaderships, messages, acknowledged>>
 
@@ -110,7 +109,6 @@ Init ==
     /\ prepared = {}
     /\ promises = {}
     /\ proposed = [b \in Ballot |-> <<>>]
-    /\ sentAbove = [b \in Ballot |-> 0]
     /\ announced = [b \in Ballot |-> 0]
     /\ trims = [b \in Ballot |-> 0]
     /\ accepted = [r \in Replica |-> [b \in Ballot |-> 0]]
@@ -282,7 +280,6 @@ Lead(c, adopted) ==
         /\ leads' = [leads EXCEPT ![c] = b]
         /\ campaign' = [campaign EXCEPT ![c] = NoCampaign]
         /\ proposed' = [proposed EXCEPT ![b] = own]
-        /\ sentAbove' = [sentAbove EXCEPT ![b] = base[c]]
         /\ announced' = [announced EXCEPT ![b] = committed[c]]
         /\ trims' = [trims EXCEPT ![b] = base[c]]
         /\ UNCHANGED <<promised, base, committed, holds>>
@@ -356,7 +353,7 @@ Propose(l) ==
         /\ log' = [log EXCEPT ![l] = own]
         /\ held' = [held EXCEPT ![l] = Len(own)]
         /\ proposed' = [proposed EXCEPT ![b] = own]
-        /\ UNCHANGED <<promised, base, committed, flushed, leaderships, prepared, sentAbove, announced,
+        /\ UNCHANGED <<promised, base, committed, flushed, leaderships, prepared, announced,
                        trims, acknowledged>>
         /\ Persist(l, [promised |-> b, log |-> own, base |-> DurableBase(l)], Len(own))
 
@@ -385,7 +382,6 @@ OnAcceptSaying(r, b, previous, count, committedLsn, trimLsn) ==
     IN  /\ Owner(b) # r
         /\ MayAccept(r, b)
         /\ proposed[b] # <<>>
-        /\ previous >= sentAbove[b]
         /\ heldLsn <= Len(proposed[b])
         /\ committedLsn <= announced[b]
         /\ trimLsn <= trims[b]
@@ -442,7 +438,7 @@ AdvanceCommit(l) ==
              /\ announced' = [announced EXCEPT ![b] = lsn]
              /\ acknowledged' = acknowledged \cup {<<i, log[l][i]>> : i \in 1..lsn}
         /\ UNCHANGED <<promised, log, base, held, disks, flushed, leaderships, prepared,
-                       promises, proposed, sentAbove, trims, accepted>>
+                       promises, proposed, trims, accepted>>
 
 (* The leader resigns: from now on it relies on no grant.  Without leases there is               *)
 (* nothing to give up, and the models leave it out.                                              *)
@@ -485,7 +481,7 @@ UpdateTrim(l, lsn) ==
         /\ trims' = [trims EXCEPT ![b] = lsn]
         /\ base' = [base EXCEPT ![l] = TrimTo(l, lsn, committed[l])]
         /\ UNCHANGED <<promised, log, committed, held, disks, flushed, leaderships,
-                       prepared, promises, proposed, sentAbove, announced, accepted, acknowledged>>
+                       prepared, promises, proposed, announced, accepted, acknowledged>>
 
 (* One record with all there is, so that older ones can go: now what was cut is gone for good.   *)
 Checkpoint(r) ==
@@ -507,7 +503,7 @@ OnSnapshotInstalled(r, b, lsn) ==
     IN  /\ Stores
         /\ r \in Storage
         /\ lsn \in 1..announced[b]
-        /\ sentAbove[b] > 0 \/ trims[b] > 0 \* else the log reaches back to everybody
+        /\ trims[b] > 0 \* else the log reaches back to everybody
         /\ Helps(r, lsn)
         /\ MayWrite(r)
         /\ log' = [log EXCEPT ![r] = newLog]
@@ -522,9 +518,9 @@ OnSnapshotInstalled(r, b, lsn) ==
 (***************************************************************************)
 (* The behaviour.                                                          *)
 (***************************************************************************)
-(* Where an Accept finds no predecessor, one is as good as another.                              *)
+(* A leader may send any of its log, also what it has cut: its node may have kept that in files. *)
 Acceptance(r) == \E b \in Ballot :
-    \E previous \in {sentAbove[b]} \cup sentAbove[b]..Min(Len(proposed[b]), Len(log[r])) :
+    \E previous \in 0..Min(Len(proposed[b]), Len(log[r])) :
         \E count \in 0..1 : OnAccept(r, b, previous, count)
 
 Next ==

@@ -28,7 +28,6 @@ TwoHaveLed(firstLog, secondLog) ==
         /\ promises = {promise(1, 1), promise(2, 1)}
                       \cup {promise(r, 2) : r \in {x \in {2, 3} : secondLog # <<>>}}
         /\ proposed = [b \in Ballot |-> IF b <= 2 THEN logs[b] ELSE <<>>]
-        /\ sentAbove = [b \in Ballot |-> 0]
         /\ announced = [b \in Ballot |-> 0]
         /\ trims = [b \in Ballot |-> 0]
         /\ accepted = [r \in Replica |-> [b \in Ballot |-> IF r = b THEN Len(logs[r]) ELSE 0]]

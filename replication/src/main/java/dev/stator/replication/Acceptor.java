@@ -271,6 +271,13 @@ final class Acceptor {
                 && leases.exchanges(leaderBallot.owner(), leaderIncarnation, nowNanos);
     }
 
+    /** Whether another member with items is on a node that is not heard. */
+    boolean missesMember(long nowNanos) {
+        return log.configuration().all().stream()
+                .filter(member -> member.role() != Member.Role.LOG && !member.node().equals(self))
+                .anyMatch(member -> !leases.hears(member.node(), nowNanos));
+    }
+
     // ---- Durability
 
     void persist(GroupRecord record) {
@@ -541,6 +548,10 @@ final class Acceptor {
      */
     void trimTo(long lsn) {
         trimLsn = Math.max(trimLsn, lsn);
-        log.trimTo(Math.min(storeLost ? trimLsn : Math.min(trimLsn, flushedLsn), committedLsn));
+        long toLsn = Math.min(storeLost ? trimLsn : Math.min(trimLsn, flushedLsn), committedLsn);
+        if (toLsn > log.baseLsn()) {
+            port.cuts(toLsn);
+            log.trimTo(toLsn);
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.stator.replication;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What members of one replication group say to each other. Messages may be lost, delayed, repeated
@@ -17,6 +18,20 @@ public sealed interface GroupMessage {
     /** Whether only a replica with a vote may answer it. */
     default boolean isForVoters() {
         return this instanceof Inquiry || this instanceof Prepare || this instanceof Fetch;
+    }
+
+    /**
+     * What a node answers that has no replica of the group, or none any more: it leads in no
+     * ballot. Else a member that has a late message of the replica that led would take it for its
+     * leader as long as it hears the node.
+     */
+    default Optional<GroupMessage> answerWithoutReplica(NodeId node) {
+        if (this instanceof Removed) {
+            return Optional.of(new Left(ballot()));
+        }
+        return ballot().owner().equals(node)
+                ? Optional.of(new Resigned(ballot()))
+                : Optional.empty();
     }
 
     /**

@@ -2,7 +2,7 @@ package dev.stator.replication;
 
 /**
  * Where a replication group's effects go. Calls are made by the group's owner thread from within
- * the call that caused them; none may call back into the group.
+ * the call that caused them; none may give the group an event.
  */
 public interface GroupPort {
 
@@ -48,8 +48,19 @@ public interface GroupPort {
     /** A member whose node is heard does not answer: perhaps it is not there any more. */
     default void unanswered(NodeId member) {}
 
+    /** The log is about to be cut up to an LSN; what a member lacks of that may go into files. */
+    default void cuts(long toLsn) {}
+
+    /** Whether there are such files. */
+    default boolean hasBacklog() {
+        return false;
+    }
+
+    /** A follower needs entries from them; to be answered by {@link BacklogSender#onRead}. */
+    default void backlogNeeded(NodeId follower) {}
+
     /**
-     * A follower needs entries that the log no longer holds. Repeated until it has caught up
+     * A follower needs entries that neither the log nor files hold. Repeated until it has caught up
      * otherwise.
      */
     void snapshotNeeded(NodeId follower);

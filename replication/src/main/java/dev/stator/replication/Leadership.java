@@ -33,6 +33,7 @@ final class Leadership {
     private final Leases leases;
     private final GroupPort port;
     private final LogRetention retention;
+    private final BacklogSender backlogs;
 
     /** All other members, and those that are about to become some. */
     private final SequencedMap<NodeId, Progress> followers = new TreeMap<>();
@@ -73,6 +74,7 @@ final class Leadership {
         this.change = new MemberChange(acceptor.log().configuration());
         this.electorate = electorate();
         this.retention = new LogRetention(acceptor, followers.values());
+        this.backlogs = new BacklogSender(this, acceptor, followers, port);
         this.persistedToLsn = lastLsn;
         acceptor.lead(ballot);
         append(LogEntry.Kind.BALLOT_START, new byte[0]);
@@ -315,12 +317,16 @@ final class Leadership {
         }
     }
 
-    private void sendEntries(Progress follower, long nowNanos) {
+    void sendEntries(Progress follower, long nowNanos) {
         ReplicaLog log = acceptor.log();
         if (follower.nextLsn <= log.baseLsn()) {
-            follower.rewindTo(
-                    log.baseLsn() + 1); // If it lacks what was cut it says so, and gets a snapshot.
+            if (follower.backlog.isUsed() && follower.livesOnLog()) {
+                backlogs.readOn(follower, nowNanos);
+                return;
+            }
+            follower.rewindTo(log.baseLsn() + 1); // If it lacks what was cut it says so.
         }
+        follower.backlog.end();
         while (follower.nextLsn <= log.lastLsn()
                 && !follower.needsSnapshot
                 && follower.mayBeSent(limits)) {
@@ -332,13 +338,19 @@ final class Leadership {
     }
 
     private void send(Progress follower, List<LogEntry> entries, long nowNanos) {
-        long previousLsn = follower.nextLsn - 1;
+        send(follower, acceptor.log().ballotAt(follower.nextLsn - 1), entries, nowNanos);
+    }
+
+    /**
+     * @param previous the ballot of the entry below the follower's next one
+     */
+    void send(Progress follower, Ballot previous, List<LogEntry> entries, long nowNanos) {
         port.send(
                 follower.node,
                 new GroupMessage.Accept(
                         ballot,
-                        previousLsn,
-                        acceptor.log().ballotAt(previousLsn),
+                        follower.nextLsn - 1,
+                        previous,
                         entries,
                         acceptor.committedLsn(),
                         retention.trimLsn(),
@@ -419,18 +431,26 @@ final class Leadership {
             follower.flushedLsn = nowhere ? 0 : Math.max(follower.flushedLsn, behind.flushedLsn());
         }
         if (isCut) {
-            if (!follower.needsSnapshot) {
-                follower.needsSnapshot = true;
-                follower.forgetMessages();
-                follower.lastSentNanos = nowNanos;
-                offerSnapshot(follower, nowNanos);
+            if (nowhere || !follower.livesOnLog() || !port.hasBacklog()) {
+                needSnapshot(follower, nowNanos);
+                return;
             }
-            return;
+            follower.backlog.begin();
         }
         follower.askedInVain = 0;
         follower.rewindTo(Math.min(behind.tryFromLsn(), acceptor.log().lastLsn() + 1));
         follower.needsSnapshot = false;
         sendNext(follower, nowNanos);
+    }
+
+    void needSnapshot(Progress follower, long nowNanos) {
+        follower.backlog.end();
+        if (!follower.needsSnapshot) {
+            follower.needsSnapshot = true;
+            follower.forgetMessages();
+            follower.lastSentNanos = nowNanos;
+            offerSnapshot(follower, nowNanos);
+        }
     }
 
     /**
@@ -664,6 +684,11 @@ final class Leadership {
      * wait in a queue, which copies would make longer. Where something was lost it says so.
      */
     private void ask(Progress follower, long nowNanos) {
+        if (follower.backlog.awaitsRead()) {
+            follower.lastSentNanos = nowNanos; // It is the member who waits.
+            return;
+        }
+        follower.backlog.end();
         follower.askedInVain++;
         if (follower.askedInVain > 1) {
             port.unanswered(follower.node);
@@ -696,6 +721,10 @@ final class Leadership {
         if (follower != null) {
             follower.snapshotUnderWay = false;
         }
+    }
+
+    BacklogSender backlogs() {
+        return backlogs;
     }
 
     KeptLog keptLog() {

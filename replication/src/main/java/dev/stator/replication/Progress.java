@@ -11,6 +11,7 @@ final class Progress {
     final NodeId node;
 
     private final PeerLink link;
+    final BacklogCursor backlog = new BacklogCursor();
 
     boolean storesItems;
 
@@ -42,7 +43,7 @@ final class Progress {
      */
     boolean probing;
 
-    /** Nothing of the log helps the member. */
+    /** Nothing of the log helps the member, in memory or in files. */
     boolean needsSnapshot;
 
     /** The member takes the log, and has no items. */
@@ -126,6 +127,11 @@ final class Progress {
     /** Whether the member has items, and flushes what follows. */
     boolean flushes() {
         return storesItems && !lacksItems && !needsSnapshot && returning == null;
+    }
+
+    /** Whether the log is all that the member needs, from where it is. */
+    boolean livesOnLog() {
+        return flushes() && !snapshotUnderWay;
     }
 
     /** Whether the member says more than it has said before. */
@@ -281,6 +287,10 @@ final class Progress {
      */
     boolean mayBeSent(Limits limits) {
         return inFlight.size() < (probing || isWindowFull(limits) ? 1 : limits.messagesInFlight());
+    }
+
+    boolean hasConfirmedAll() {
+        return inFlight.isEmpty();
     }
 
     int messageBytes(Limits limits) {

@@ -184,6 +184,11 @@ public final class ReplicationGroup {
         return acceptor.log().entry(lsn);
     }
 
+    /** Of such an entry, or of the one below the first. */
+    public Ballot ballotAt(long lsn) {
+        return acceptor.log().ballotAt(lsn);
+    }
+
     /** Whether this replica leads, and nobody else can at this moment. */
     public boolean holdsLease(long nowNanos) {
         return leadership != null && leadership.holdsLease(nowNanos);
@@ -378,6 +383,19 @@ public final class ReplicationGroup {
         }
     }
 
+    /** Above which LSN a member may lack entries: a follower guesses, for when it will lead. */
+    public long lackedAboveLsn(long nowNanos) {
+        if (leadership != null) {
+            return leadership.backlogs().lackedAboveLsn();
+        }
+        return acceptor.missesMember(nowNanos) ? 0 : Long.MAX_VALUE;
+    }
+
+    /** Of the present leadership. */
+    public Optional<BacklogSender> backlogs() {
+        return Optional.ofNullable(leadership).map(Leadership::backlogs);
+    }
+
     public KeptLog keptLog() {
         return leadership == null ? KeptLog.NONE : leadership.keptLog();
     }
@@ -470,20 +488,6 @@ public final class ReplicationGroup {
     }
 
     /**
-     * What a node answers that has no replica of the group, or none any more: it leads in no
-     * ballot. Else a member that has a late message of the replica that led would take it for its
-     * leader as long as it hears the node.
-     */
-    public static Optional<GroupMessage> answerWithoutReplica(NodeId node, GroupMessage message) {
-        if (message instanceof GroupMessage.Removed) {
-            return Optional.of(new GroupMessage.Left(message.ballot()));
-        }
-        return message.ballot().owner().equals(node)
-                ? Optional.of(new GroupMessage.Resigned(message.ballot()))
-                : Optional.empty();
-    }
-
-    /**
      * What holds after every event. A campaign or a leadership that outlives what it rests on lets
      * two members lead, or one that has no items.
      */
@@ -493,17 +497,12 @@ public final class ReplicationGroup {
         }
         Invariants.check(leadership == null || campaign == null, "a leader does not campaign");
         Invariants.check(!acceptor.storeLost(), "only a member with a store leads or campaigns");
-        Ballot own = leadership != null ? leadership.ballot() : campaignBallot();
+        Ballot own = campaign != null ? campaign.ballot() : leadership().ballot();
         Invariants.check(
                 own.equals(Ballot.NONE) || own.equals(acceptor.promised()),
                 "who leads or asks for promises has promised exactly its own ballot",
                 own,
                 acceptor.promised());
-    }
-
-    /** The ballot that this member asks promises for; NONE while it does not yet. */
-    private Ballot campaignBallot() {
-        return campaign == null ? Ballot.NONE : campaign.ballot();
     }
 
     private Leadership leadership() {

@@ -440,7 +440,7 @@ final class GroupCluster {
                             target.woken().onMessage(id, message, target.clock());
                             target.woken().flush(target.clock());
                         } else if (target.up) {
-                            ReplicationGroup.answerWithoutReplica(target.id, message)
+                            message.answerWithoutReplica(target.id)
                                     .ifPresent(answer -> target.send(id, answer));
                         }
                     },

@@ -29,6 +29,7 @@ abstract class OneMember {
         Consumer<GroupRecord> onPersist = record -> {};
         long records;
         int snapshotsNeeded;
+        boolean hasBacklog;
         int removals;
         int leadershipsLost;
         final List<Long> committed = new ArrayList<>();
@@ -124,6 +125,11 @@ abstract class OneMember {
         @Override
         public void removed(Ballot promised, long lsn) {
             removals++;
+        }
+
+        @Override
+        public boolean hasBacklog() {
+            return hasBacklog;
         }
 
         @Override

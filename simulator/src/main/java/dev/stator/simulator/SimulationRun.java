@@ -107,7 +107,7 @@ public final class SimulationRun {
         this.moving = swarm.moving() || options.bug().needsMoves();
         boolean mustRoll = options.bug().needsRollOver();
         this.rolling = streamed && (swarm.rolling() || mustRoll);
-        UsualConditions usual = conditions(options.bug(), swarm.usual());
+        UsualConditions usual = conditions(options.bug(), swarm.usual(), swarm.backlogs());
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(
                         moving ? FOUNDERS_WHERE_REPLICAS_MOVE : FOUNDERS,
@@ -124,9 +124,13 @@ public final class SimulationRun {
     }
 
     /** Splits leave less room for the faults by which other mistakes show. */
-    private static UsualConditions conditions(PlantedBug bug, UsualConditions drawn) {
+    private static UsualConditions conditions(
+            PlantedBug bug, UsualConditions drawn, boolean backlogs) {
         if (bug == PlantedBug.NONE) {
-            return drawn;
+            return backlogs ? drawn.withBacklogs() : drawn;
+        }
+        if (bug == PlantedBug.KEEP_ENTRY_WITHOUT_CONTENT) {
+            return drawn.withBacklogs();
         }
         if (bug.needsSplits()) {
             return drawn.withSplits(SECOND);

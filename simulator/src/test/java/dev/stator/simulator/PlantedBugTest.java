@@ -72,14 +72,20 @@ class PlantedBugTest {
 
     /**
      * Bugs are looked for side by side, so that no search begins a history beyond the last. Those
-     * of snapshots are found by {@code SnapshotCopyTest}.
+     * of snapshots are found by {@code SnapshotCopyTest}, that of backlogs by {@code
+     * BacklogCatchUpTest}.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @EnumSource(
             value = PlantedBug.class,
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "SNAPSHOT_AHEAD_OF_POSITION", "RESUME_ANOTHER_SNAPSHOT"})
+            names = {
+                "NONE",
+                "SNAPSHOT_AHEAD_OF_POSITION",
+                "RESUME_ANOTHER_SNAPSHOT",
+                "KEEP_ENTRY_WITHOUT_CONTENT"
+            })
     void aPlantedBugIsCaught(PlantedBug bug) {
         Search search = SEARCHES.getOrDefault(bug, Search.anyFaults(1, 0));
         RunOptions options = RunOptions.DEFAULT.withBug(bug).withFaults(search.faults());

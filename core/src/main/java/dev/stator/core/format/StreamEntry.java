@@ -19,6 +19,23 @@ public final class StreamEntry {
                 : Optional.empty();
     }
 
+    /** Whether a stream tells of the entry; its items are not decoded. */
+    public static boolean isTold(LogEntry entry) {
+        return entry.kind() == LogEntry.Kind.COMMAND && isTold(EncodedCommand.of(entry.payload()));
+    }
+
+    private static boolean isTold(EncodedCommand command) {
+        if (!CommandCodec.mayBeTracked(command)) {
+            return false;
+        }
+        return switch (CommandCodec.decode(command)) {
+            case Command.TrackedChange tracked -> tracked.record().isPresent();
+            case Command.TransactionFinished finished ->
+                    finished.change().filter(StreamEntry::isTold).isPresent();
+            default -> false;
+        };
+    }
+
     private static Optional<ItemChange> in(long lsn, EncodedCommand command) {
         if (!CommandCodec.mayBeTracked(command)) {
             return Optional.empty();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -303,6 +304,13 @@ final class Census {
         if (walk != null && walk.subject.id().equals(group)) {
             walk.forgotten = true;
         }
+    }
+
+    OptionalLong sizeBytes(GroupId group) {
+        Counted last = counted.get(group);
+        return last == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(last.contents().items().sizeBytes());
     }
 
     /** The next of the groups that are to be split for their size. */

@@ -15,7 +15,6 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
@@ -315,6 +314,7 @@ final class HostedReplica
             partition.close();
             shard.snapshots().receiver().forget(id());
             shard.splits().forget(this);
+            shard.backlogs().forget(id());
             stopped = true;
         }
     }
@@ -476,7 +476,8 @@ final class HostedReplica
 
     @Override
     public void send(NodeId to, GroupMessage message) {
-        if (message instanceof GroupMessage.Inquiry && hasFirstMembersOfChild()) {
+        if (message instanceof GroupMessage.Inquiry
+                && Invitations.isOfChild(group.configuration())) {
             unanswered(to); // Its parent may not come to the split, and its vote may be needed.
         }
         send(shard.storageOf(to), new Message.Replication(descriptor.group(), message));
@@ -561,24 +562,24 @@ final class HostedReplica
         shard.joined(this);
     }
 
-    /** A first member may have come into being without its replica; others join. */
     @Override
     public void unanswered(NodeId member) {
-        Configuration present = group.configuration();
-        boolean isMember = present.members().stream().anyMatch(m -> m.node().equals(member));
-        ReplicaDescriptor told = descriptor.withMembers(present.members());
-        if (isMember && present.lsn() == 0) {
-            send(shard.storageOf(member), new Message.HostReplica(shard.newCallId(), descriptor));
-        } else if (isMember && hasFirstMembersOfChild()) {
-            send(shard.storageOf(member), new SplitMessage.HostChild(told, present.lsn()));
-        } else {
-            send(shard.storageOf(member), new MembershipMessage.JoinGroup(told));
-        }
+        send(shard.storageOf(member), Invitations.of(this, member, shard::newCallId));
     }
 
-    private boolean hasFirstMembersOfChild() {
-        return group.configuration().lsn() > 0
-                && group.configuration().ballot().equals(Ballot.NONE);
+    @Override
+    public void cuts(long toLsn) {
+        shard.backlogs().keep(this, toLsn);
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        return shard.backlogs().has(id());
+    }
+
+    @Override
+    public void backlogNeeded(NodeId follower) {
+        shard.backlogs().read(this, follower);
     }
 
     // ---- PartitionHost

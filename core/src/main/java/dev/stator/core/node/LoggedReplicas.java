@@ -137,7 +137,7 @@ final class LoggedReplicas {
         boolean lacked = false;
         long keptLsn = keptLsns.getOrDefault(group.value(), 0L);
         for (LogEntry entry : log.entries(keptLsn, position.appliedLsn())) {
-            if (StreamEntry.in(entry).isPresent()) {
+            if (StreamEntry.isTold(entry)) {
                 port.keepInLog(group, entry);
                 lacked = true;
             }

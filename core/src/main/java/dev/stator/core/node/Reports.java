@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -63,6 +64,11 @@ final class Reports {
     void leadsNoMore(GroupId group) {
         routes.leadsNoMore(group);
         census.forget(group);
+    }
+
+    /** Of a group's items when they were counted last; empty where this shard has not. */
+    OptionalLong sizeBytes(GroupId group) {
+        return census.sizeBytes(group);
     }
 
     void found(Finding finding) {

@@ -9,6 +9,8 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +105,25 @@ public interface ShardPort {
     default long logKeptUntilMillis() {
         return 0;
     }
+
+    /** For how long a node keeps entries for members that lack them. */
+    Duration BACKLOG_KEPT = Duration.ofHours(1);
+
+    /**
+     * Has the change log keep committed entries for members that lack them, in files apart from
+     * those of streams. They may be lost at any time.
+     *
+     * @param entries in their order; those that do not follow what was kept before are passed over
+     * @return false, and none is kept, where there is no room
+     */
+    boolean keepInBacklog(GroupId group, List<LogEntry> entries);
+
+    /** Whether any of them are there. */
+    boolean hasBacklog(GroupId group);
+
+    /** Reads what is there of them, as {@link #readLog} does. */
+    void readBacklog(
+            GroupId group, long afterLsn, long toLsn, LogCollector collector, Runnable then);
 
     /** In the place of an LSN: the change log knows nothing of the group. */
     long NOT_IN_LOG = Long.MAX_VALUE;

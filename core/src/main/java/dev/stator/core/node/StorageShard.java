@@ -25,7 +25,6 @@ import dev.stator.replication.Limits;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
 import dev.stator.replication.RecoveredReplica;
-import dev.stator.replication.ReplicationGroup;
 import dev.stator.replication.Timing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -91,6 +90,7 @@ public final class StorageShard {
     private final LogTickets tickets;
     private final Tenants tenants = new Tenants(this);
     private final Splits splits = new Splits(this);
+    private final Backlogs backlogs = new Backlogs(this);
     private final SplitOrders orders = new SplitOrders(this);
     private long lastCallId;
     private long nowNanos;
@@ -403,7 +403,7 @@ public final class StorageShard {
     private void onGroupMessage(Address from, GroupId group, GroupMessage message) {
         HostedReplica replica = replicas.get(group);
         if (replica == null) {
-            ReplicationGroup.answerWithoutReplica(setup.self(), message)
+            message.answerWithoutReplica(setup.self())
                     .ifPresent(answer -> answer(from, new Message.Replication(group, answer)));
         } else if (!replica.stopped()) {
             awake.add(replica);
@@ -740,6 +740,10 @@ public final class StorageShard {
 
     Splits splits() {
         return splits;
+    }
+
+    Backlogs backlogs() {
+        return backlogs;
     }
 
     Reports reports() {

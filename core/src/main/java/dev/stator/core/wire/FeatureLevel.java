@@ -23,7 +23,7 @@ import java.util.List;
  *     their stream goes on
  * 5   snapshots as files of the store, racks, placement by space and load
  * 6   splits, partitions as items of their own, tables told to MemDS in pieces
- * 7   backlogs of members in the change log, ranges of groups that have ended
+ * 7   an rpc port that answers nodes only, ranges of groups that have ended
  * </pre>
  */
 public final class FeatureLevel {
@@ -48,9 +48,6 @@ public final class FeatureLevel {
     /** No item and no message to or from MemDS holds all partitions of a table. */
     public static final int PARTITIONS_APART = 6;
 
-    /** The change log has files for members that lag. */
-    public static final int BACKLOG = 7;
-
     /** All nodes name their authority when they connect, so a node answers nobody who does not. */
     public static final int SILENT_PORT = 7;
 
@@ -58,7 +55,7 @@ public final class FeatureLevel {
     public static final int GROUPS_END = 7;
 
     /** The highest level that this version knows. */
-    public static final int HIGHEST = BACKLOG;
+    public static final int HIGHEST = SILENT_PORT;
 
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(

@@ -103,6 +103,9 @@ final class ShardEffects implements ShardPort {
     final List<LogEntry> keptInLog = new ArrayList<>();
     final List<Long> logBegins = new ArrayList<>();
     final List<LongConsumer> logReads = new ArrayList<>();
+    final List<Runnable> backlogReads = new ArrayList<>();
+    final List<LogEntry> backlog = new ArrayList<>();
+    boolean backlogHasRoom;
     final List<ReplicaRecord> logged = new ArrayList<>();
     int featureLevel = FeatureLevel.NODES_JOIN;
     long records;
@@ -194,6 +197,27 @@ final class ShardEffects implements ShardPort {
     public void readLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
         logReads.add(then);
+    }
+
+    @Override
+    public boolean keepInBacklog(GroupId group, List<LogEntry> entries) {
+        return backlogHasRoom && backlog.addAll(entries);
+    }
+
+    @Override
+    public boolean hasBacklog(GroupId group) {
+        return !backlog.isEmpty();
+    }
+
+    @Override
+    public void readBacklog(
+            GroupId group, long afterLsn, long toLsn, LogCollector collector, Runnable then) {
+        for (LogEntry entry : backlog) {
+            if (entry.lsn() > afterLsn && entry.lsn() <= toLsn && !collector.collect(entry, 0)) {
+                break;
+            }
+        }
+        backlogReads.add(then);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.runtime.FreeSpace;
 import dev.stator.server.runtime.StreamProperties;
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeLogOptions;
 import dev.stator.storage.disk.DamagedFileException;
@@ -49,6 +50,7 @@ public final class NodeFiles implements AutoCloseable {
     private static final String WAL_DIRECTORY = "wal";
     private static final String STORE_DIRECTORY = "store";
     private static final String CHANGES_DIRECTORY = "changes";
+    private static final String BACKLOG_DIRECTORY = "backlog";
 
     /** How much the change log may take where files are in memory. */
     private static final long CHANGES_IN_MEMORY_BYTES = 64L << 20;
@@ -227,6 +229,12 @@ public final class NodeFiles implements AutoCloseable {
                 onLoss);
     }
 
+    /** Opens what is kept for members that lag. Its writes do not wait for room: it goes. */
+    Backlog openBacklog(ChangeLog changes, Consumer<String> onLoss) throws IOException {
+        Disk directory = hostReplicas ? disk.subdirectory(BACKLOG_DIRECTORY) : new MemoryDisk();
+        return Backlog.open(directory, changes, onLoss);
+    }
+
     private long changesBudgetBytes() {
         if (areInMemory()) {
             return CHANGES_IN_MEMORY_BYTES;
@@ -234,7 +242,8 @@ public final class NodeFiles implements AutoCloseable {
         try {
             return ChangesBudget.bytes(
                     DiskSpace.of(path.get()),
-                    ChangesBudget.takenBytes(path.get().resolve(CHANGES_DIRECTORY)));
+                    ChangesBudget.takenBytes(path.get().resolve(CHANGES_DIRECTORY))
+                            + ChangesBudget.takenBytes(path.get().resolve(BACKLOG_DIRECTORY)));
         } catch (IOException e) {
             return ChangeLogOptions.BUDGET_BYTES_MIN; // No reason not to start.
         }

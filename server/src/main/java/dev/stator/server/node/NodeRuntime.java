@@ -35,6 +35,7 @@ import dev.stator.server.runtime.UnkeptLog;
 import dev.stator.server.runtime.UsageGauge;
 import dev.stator.server.runtime.WalLoop;
 import dev.stator.server.transport.Transport;
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.identity.RunHistory;
 import dev.stator.storage.store.PartitionStore;
@@ -114,6 +115,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final ControlRunner control;
     private final PartitionStore store;
     private final ChangeLog changes;
+    private final Backlog backlog;
     private final Optional<FreeSpace> freeSpace;
     private final RecordLog log;
     private final StoreLoop storeLoop;
@@ -178,10 +180,18 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         if (!changes.isComplete()) {
             orClose(this::mendChanges, changes::close, store::close, log);
         }
+        this.backlog =
+                orClose(
+                        () ->
+                                files.openBacklog(
+                                        changes, loss -> LOG.warn("{}: {}", plan.name(), loss)),
+                        changes::close,
+                        store::close,
+                        log);
         this.storeLoop =
                 new StoreLoop(
                         plan.name() + "-store",
-                        new StoreLoop.Stores(store, changes),
+                        new StoreLoop.Stores(store, changes, backlog),
                         new StoreEvents(),
                         this::fail);
         this.readers = threads(READERS, "-read-");
@@ -341,6 +351,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
 
         @Override
+        public boolean refusesWrites() {
+            return diskIsFull();
+        }
+
+        @Override
         public boolean hasRoomToFlush() {
             return freeSpace.isEmpty() || freeSpace.get().hasRoomToFlush();
         }
@@ -394,6 +409,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                             tables.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
                             questions.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
                             changes.status(),
+                            backlog.sizeBytes(),
                             shards.stream().mapToLong(ShardRunner::snapshotBytes).sum(),
                             new MemberMetrics.Node(
                                     plan.self(), control.usage(), control.changes())));
@@ -606,6 +622,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public PartitionStore store() {
         return store;
+    }
+
+    @Override
+    public Backlog backlog() {
+        return backlog;
     }
 
     @Override

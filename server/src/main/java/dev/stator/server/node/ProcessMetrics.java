@@ -79,6 +79,7 @@ final class ProcessMetrics {
             List<TableDescriptor> tables,
             long memDsQuestions,
             ChangeLogStatus changes,
+            long backlogBytes,
             long snapshotBytes,
             MemberMetrics.Node member) {}
 
@@ -239,6 +240,12 @@ final class ProcessMetrics {
                                 + " node was started.",
                         nodes,
                         ChangeLogStatus::filesOverBudget));
+        GaugeSnapshot.Builder backlog =
+                gauge("stator_backlog_bytes", "What a node keeps on disk for members that lag.");
+        for (NodeStatus node : nodes) {
+            backlog.dataPoint(point((double) node.backlogBytes(), Labels.of("node", node.name())));
+        }
+        all.metricSnapshot(backlog.build());
     }
 
     private static GaugeSnapshot ofChangeLogs(

@@ -18,6 +18,7 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeVisitor;
 import dev.stator.storage.store.CorruptStoreException;
@@ -59,6 +60,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         PartitionStore store();
 
         ChangeLog changes();
+
+        Backlog backlog();
 
         /** Where reads of the store are made. */
         Executor readers();
@@ -361,6 +364,27 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
                                     loop.execute(() -> then.accept(completeFrom));
                                 },
                                 _ -> {}));
+    }
+
+    @Override
+    public boolean keepInBacklog(GroupId group, List<LogEntry> entries) {
+        return node.backlog().keep(group, entries, wallClockMillis());
+    }
+
+    @Override
+    public boolean hasBacklog(GroupId group) {
+        return node.backlog().has(group);
+    }
+
+    @Override
+    public void readBacklog(
+            GroupId group, long afterLsn, long toLsn, LogCollector collector, Runnable then) {
+        Read reading =
+                () -> {
+                    node.backlog().read(group, afterLsn, toLsn, ChangeVisitor.of(collector));
+                    loop.execute(then);
+                };
+        node.copiers().execute(() -> read(reading, _ -> {}));
     }
 
     /** A read that may fail. */

@@ -6,6 +6,7 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.PartitionStore;
@@ -103,7 +104,7 @@ public final class StoreLoop implements AutoCloseable {
     private static final long TIDY_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** What the node writes to; closed with the loop. */
-    public record Stores(PartitionStore items, ChangeLog changes) {}
+    public record Stores(PartitionStore items, ChangeLog changes, Backlog backlog) {}
 
     /** What the loop tells the shards. */
     public interface Listener {
@@ -115,6 +116,11 @@ public final class StoreLoop implements AutoCloseable {
         /** Whether the disk has room for what is in memory; else a flush waits. */
         default boolean hasRoomToFlush() {
             return true;
+        }
+
+        /** Whether clients' writes are refused for want of room. */
+        default boolean refusesWrites() {
+            return false;
         }
 
         /**
@@ -145,6 +151,7 @@ public final class StoreLoop implements AutoCloseable {
 
     private final PartitionStore store;
     private final ChangeLog changes;
+    private final Backlog backlog;
     private final long gatherNanosMax;
     private final Listener listener;
     private final Consumer<Throwable> onFailure;
@@ -208,6 +215,7 @@ public final class StoreLoop implements AutoCloseable {
             Consumer<Throwable> onFailure) {
         this.store = stores.items();
         this.changes = stores.changes();
+        this.backlog = stores.backlog();
         this.gatherNanosMax = gatherNanosMax;
         this.listener = listener;
         this.onFailure = onFailure;
@@ -312,6 +320,7 @@ public final class StoreLoop implements AutoCloseable {
         orReport(() -> {
             try (store;
                     changes;
+                    backlog;
                     flusher) {
                 orReport(this::work); // Before the store is closed, which others would notice.
             }
@@ -586,6 +595,7 @@ public final class StoreLoop implements AutoCloseable {
         } else {
             changes.deleteOld(now, hosted::contains);
         }
+        backlog.tidy(now, listener.refusesWrites());
     }
 
     private static boolean isWhole(Collection<StorePosition> positions) {

@@ -21,6 +21,7 @@ import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.SimulatedDisk;
 import dev.stator.storage.store.MemoryPartitionStore;
@@ -69,9 +70,8 @@ class ShardRunnerTest {
     private final class Node implements ShardRunner.Node, StoreLoop.Listener, RecordLog.Listener {
         private final WalLoop wal;
         private final ChangeLog changes = StoreLoopTest.changes();
-        private final StoreLoop storeLoop =
-                new StoreLoop(
-                        "store", new StoreLoop.Stores(store, changes), this, failure::complete);
+        private final StoreLoop.Stores stores = StoreLoopTest.stores(store, changes);
+        private final StoreLoop storeLoop = new StoreLoop("store", stores, this, failure::complete);
 
         Node() throws IOException {
             SharedWal empty =
@@ -98,6 +98,11 @@ class ShardRunnerTest {
         @Override
         public PartitionStore store() {
             return store;
+        }
+
+        @Override
+        public Backlog backlog() {
+            return stores.backlog();
         }
 
         @Override

@@ -11,6 +11,7 @@ import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeLogOptions;
 import dev.stator.storage.disk.Disk;
@@ -62,6 +63,15 @@ class StoreLoopTest {
         return changes(new MemoryDisk());
     }
 
+    static StoreLoop.Stores stores(PartitionStore items, ChangeLog changes) {
+        try {
+            return new StoreLoop.Stores(
+                    items, changes, Backlog.open(new MemoryDisk(), changes, _ -> {}));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static ChangeLog changes(Disk disk) {
         try {
             return ChangeLog.open(
@@ -81,7 +91,7 @@ class StoreLoopTest {
     private StoreLoop loop(SlowDisk disk, long gatherNanosMax, ChangeLog changes) {
         return new StoreLoop(
                 "store",
-                new StoreLoop.Stores(disk, changes),
+                stores(disk, changes),
                 gatherNanosMax,
                 new StoreLoop.Listener() {
                     @Override

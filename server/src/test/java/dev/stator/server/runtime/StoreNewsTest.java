@@ -76,7 +76,7 @@ class StoreNewsTest {
         StoreLoop loop =
                 new StoreLoop(
                         "store",
-                        new StoreLoop.Stores(store, StoreLoopTest.changes()),
+                        StoreLoopTest.stores(store, StoreLoopTest.changes()),
                         watch,
                         failure::complete);
         loop.start();

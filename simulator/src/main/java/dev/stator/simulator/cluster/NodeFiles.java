@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeLogOptions;
 import dev.stator.storage.disk.Disk;
@@ -22,6 +23,7 @@ final class NodeFiles {
     private static final String WAL_DIRECTORY = "wal";
 
     private static final String CHANGES_DIRECTORY = "changes";
+    private static final String BACKLOG_DIRECTORY = "backlog";
 
     /** Small files, so that they are sealed; nothing is deleted. */
     private static final ChangeLogOptions CHANGES_OPTIONS =
@@ -88,6 +90,10 @@ final class NodeFiles {
                 loss -> {
                     throw new IllegalStateException(loss);
                 });
+    }
+
+    Backlog openBacklog(ChangeLog changes) throws IOException {
+        return Backlog.open(disk.subdirectory(BACKLOG_DIRECTORY), changes, _ -> {});
     }
 
     /**

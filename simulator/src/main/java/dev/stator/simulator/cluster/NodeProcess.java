@@ -15,6 +15,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.identity.RunHistory;
 import dev.stator.storage.store.MemoryPartitionStore;
@@ -48,6 +49,7 @@ final class NodeProcess {
 
     private final MemoryPartitionStore store;
     private final ChangeLog changes;
+    private final Optional<Backlog> backlog;
     private final List<ShardProcess> shards = new ArrayList<>();
     private final WalProcess wal;
     private final StoreProcess storeProcess;
@@ -87,6 +89,10 @@ final class NodeProcess {
                 .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
         SharedWal opened = files.openWal(new ReplayToShards());
         this.changes = files.openChanges();
+        this.backlog =
+                node.cluster().setup().usual().backlogs()
+                        ? Optional.of(files.openBacklog(changes))
+                        : Optional.empty();
         this.wal = new WalProcess(this, opened, shards.size(), new WalEvents());
         this.storeProcess = new StoreProcess(this, store, new StoreEvents());
         this.tableNews = node.cluster().sharedTableNews().orElseGet(TableNews::new);
@@ -211,6 +217,11 @@ final class NodeProcess {
 
     MemoryPartitionStore store() {
         return store;
+    }
+
+    /** Empty where members that lag get snapshots. */
+    Optional<Backlog> backlog() {
+        return backlog;
     }
 
     ChangeLog changes() {

@@ -349,6 +349,33 @@ final class ShardProcess implements ShardPort {
                 _ -> {});
     }
 
+    @Override
+    public boolean keepInBacklog(GroupId group, List<LogEntry> entries) {
+        return process.backlog()
+                .filter(backlog -> backlog.keep(group, plant.kept(entries), wallClockMillis()))
+                .isPresent();
+    }
+
+    @Override
+    public boolean hasBacklog(GroupId group) {
+        return process.backlog().filter(backlog -> backlog.has(group)).isPresent();
+    }
+
+    @Override
+    public void readBacklog(
+            GroupId group, long afterLsn, long toLsn, LogCollector collector, Runnable then) {
+        process.node().simulation().happened(RareEvent.BACKLOG_READ);
+        read(
+                () -> {
+                    process.backlog()
+                            .orElseThrow()
+                            .read(group, afterLsn, toLsn, ChangeVisitor.of(collector));
+                    return true;
+                },
+                _ -> then.run(),
+                _ -> {});
+    }
+
     /** A read of the store. */
     private interface Read<T> {
         T run() throws IOException;

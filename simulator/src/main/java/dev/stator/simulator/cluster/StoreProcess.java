@@ -225,6 +225,9 @@ final class StoreProcess {
             store.flush();
             process.changes().flush();
             process.changes().tidy(process.node().wallClockMillis(), lsns::containsKey);
+            if (process.backlog().isPresent()) {
+                process.backlog().get().tidy(process.node().wallClockMillis(), false);
+            }
         } catch (IOException e) {
             process.ioFailed(e);
             return;

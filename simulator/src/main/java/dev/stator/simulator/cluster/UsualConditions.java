@@ -14,6 +14,7 @@ import dev.stator.replication.Limits;
  *     those of the embedded cluster do
  * @param shardMillis how old the shards of streams become
  * @param snapshotLevel the feature level by which snapshots are sent
+ * @param backlogs whether nodes keep in files what members lack; else these get snapshots
  */
 public record UsualConditions(
         NodeConditions machines,
@@ -23,7 +24,30 @@ public record UsualConditions(
         boolean sharesNews,
         long shardMillis,
         int snapshotLevel,
-        SplitLimits splits) {
+        SplitLimits splits,
+        boolean backlogs) {
+    /** Without backlogs. */
+    public UsualConditions(
+            NodeConditions machines,
+            NetworkConditions network,
+            Limits limits,
+            boolean encoded,
+            boolean sharesNews,
+            long shardMillis,
+            int snapshotLevel,
+            SplitLimits splits) {
+        this(
+                machines,
+                network,
+                limits,
+                encoded,
+                sharesNews,
+                shardMillis,
+                snapshotLevel,
+                splits,
+                false);
+    }
+
     /** Every partition that has requests is hot, and one with a few items is large. */
     public UsualConditions withSplits(long windowNanos) {
         return new UsualConditions(
@@ -34,7 +58,8 @@ public record UsualConditions(
                 sharesNews,
                 shardMillis,
                 FeatureLevel.HIGHEST,
-                new SplitLimits(2_000, 0, windowNanos));
+                new SplitLimits(2_000, 0, windowNanos),
+                backlogs);
     }
 
     public UsualConditions withoutSplits() {
@@ -46,7 +71,8 @@ public record UsualConditions(
                 sharesNews,
                 shardMillis,
                 snapshotLevel,
-                SplitLimits.DEFAULT);
+                SplitLimits.DEFAULT,
+                backlogs);
     }
 
     public boolean areSplitsFrequent() {
@@ -55,29 +81,54 @@ public record UsualConditions(
 
     public UsualConditions withShardMillis(long millis) {
         return new UsualConditions(
-                machines, network, limits, encoded, sharesNews, millis, snapshotLevel, splits);
+                machines,
+                network,
+                limits,
+                encoded,
+                sharesNews,
+                millis,
+                snapshotLevel,
+                splits,
+                backlogs);
     }
 
     /** Members that lag are left behind at once, and each row of a snapshot goes by itself. */
     public UsualConditions withManySnapshots() {
-        Limits few =
-                new Limits(
-                        limits.messagesInFlight(),
-                        limits.messageBytes(),
-                        limits.uncommittedEntries(),
-                        limits.uncommittedBytes(),
-                        0,
-                        limits.catchUpBytes(),
-                        limits.allLogsBytes(),
-                        1);
         return new UsualConditions(
                 machines,
                 network,
-                few,
+                keepingNothing(1),
                 encoded,
                 sharesNews,
                 shardMillis,
                 FeatureLevel.HIGHEST,
-                splits);
+                splits,
+                backlogs);
+    }
+
+    /** What members lack goes into files at once. */
+    public UsualConditions withBacklogs() {
+        return new UsualConditions(
+                machines,
+                network,
+                keepingNothing(limits.snapshotChunkBytes()),
+                encoded,
+                sharesNews,
+                shardMillis,
+                snapshotLevel,
+                splits,
+                true);
+    }
+
+    private Limits keepingNothing(int snapshotChunkBytes) {
+        return new Limits(
+                limits.messagesInFlight(),
+                limits.messageBytes(),
+                limits.uncommittedEntries(),
+                limits.uncommittedBytes(),
+                0,
+                limits.catchUpBytes(),
+                limits.allLogsBytes(),
+                snapshotChunkBytes);
     }
 }

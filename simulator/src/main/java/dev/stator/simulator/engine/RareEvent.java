@@ -96,6 +96,7 @@ public enum RareEvent {
     FILE_INGESTED("a store ingests a file of a snapshot"),
     SNAPSHOT_INTERRUPTED("a node starts with a store that a snapshot has voided"),
     LOG_CUT("a leader has the log cut"),
+    BACKLOG_READ("a leader reads from files what a member lacks"),
 
     // Splits
     SPLIT_MADE("a partition is split"),

@@ -30,6 +30,7 @@ import java.util.SplittableRandom;
  * @param rolling whether shards of streams become old within seconds, and are read while clients
  *     write
  * @param specialized whether each node has one role only
+ * @param backlogs whether members that lag catch up from files
  */
 public record Swarm(
         List<Fault> lots,
@@ -43,7 +44,8 @@ public record Swarm(
         boolean moving,
         boolean rolling,
         boolean specialized,
-        UsualConditions usual) {
+        UsualConditions usual,
+        boolean backlogs) {
     private static final long MILLIS = 1_000_000;
     private static final int WEIGHT_MAX = 4;
 
@@ -63,6 +65,7 @@ public record Swarm(
     private static final int EARLIER_LEVEL_ONE_IN = 8;
     private static final int MANY_SNAPSHOTS_ONE_IN = 6;
     private static final int SPLITTING_ONE_IN = 3;
+    private static final int BACKLOGS_ONE_IN = 3;
     private static final int SPLIT_WINDOWS = 4;
     private static final int SPLIT_WINDOW_MILLIS = 300;
     private static final int SMALL_LIMITS_ONE_IN = 3;
@@ -179,7 +182,8 @@ public record Swarm(
                 moving,
                 rolling,
                 specialized,
-                varied(usual, random));
+                varied(usual, random),
+                random.nextInt(BACKLOGS_ONE_IN) == 0);
     }
 
     private static UsualConditions varied(UsualConditions usual, SplittableRandom random) {

@@ -42,6 +42,8 @@ public enum PlantedBug {
     COUNT_FORMER_MEMBERS("a leader goes on counting the leases that former members grant"),
     SNAPSHOT_AHEAD_OF_POSITION("a snapshot has rows that are newer than the position it claims"),
     RESUME_ANOTHER_SNAPSHOT("a copy goes on from another snapshot as if that were its own"),
+    KEEP_ENTRY_WITHOUT_CONTENT(
+            "a member that lags is sent from files an entry without its command"),
     END_SHARDS_EARLY(
             "a shard of a stream is said to have ended before entries that its readers have seen"),
     APPLY_OUT_OF_RANGE("a parent applies a write to a key that it has split off"),
@@ -127,6 +129,7 @@ public enum PlantedBug {
             case VOTE_THOUGH_REMOVED -> new VotesThoughRemoved(gate);
             case COUNT_FORMER_MEMBERS -> new CountsFormerMembers(gate);
             case RESUME_ANOTHER_SNAPSHOT -> new ResumesAnotherSnapshot();
+            case KEEP_ENTRY_WITHOUT_CONTENT -> new Rewriting.EmptiesKeptEntries();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
             case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();
             case SERVE_FROM_BOTH_HALVES -> new WrongSplits.ServesFromBoth();

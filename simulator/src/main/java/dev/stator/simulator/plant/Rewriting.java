@@ -9,7 +9,9 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -89,6 +91,19 @@ final class Rewriting {
                                 new Message.PartitionCall(callId, group, get)));
             }
             return Optional.of(envelope);
+        }
+    }
+
+    /** The last entry of each cut is kept as one that does nothing. */
+    static final class EmptiesKeptEntries implements ShardPlant {
+        @Override
+        public List<LogEntry> kept(List<LogEntry> entries) {
+            List<LogEntry> kept = new ArrayList<>(entries);
+            LogEntry last = kept.removeLast();
+            kept.add(
+                    new LogEntry(
+                            last.lsn(), last.ballot(), LogEntry.Kind.BALLOT_START, new byte[0]));
+            return kept;
         }
     }
 }

@@ -3,6 +3,8 @@ package dev.stator.simulator.plant;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,11 @@ public interface ShardPlant {
     /** A batch goes to the store; what goes in its place. */
     default StoreBatch stored(StoreBatch batch) {
         return batch;
+    }
+
+    /** Entries are kept for members that lag; what is kept in their place. */
+    default List<LogEntry> kept(List<LogEntry> entries) {
+        return entries;
     }
 
     /** An item is to be read; what is read in its place, or null to read the store. */

@@ -2,45 +2,10 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.AutoAdmin;
-import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.SplitLimits;
-import dev.stator.core.operations.api.ApiResponse;
-import dev.stator.core.operations.api.ExpressionAttributes;
-import dev.stator.core.operations.api.PutItemRequest;
-import dev.stator.core.operations.api.ReturnConsumedCapacity;
-import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
-import dev.stator.core.operations.api.ReturnValue;
-import dev.stator.core.operations.api.WriteCondition;
-import dev.stator.core.operations.api.WriteReturns;
-import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.model.error.ApiError;
-import dev.stator.model.history.ItemForm;
-import dev.stator.model.history.ItemImage;
-import dev.stator.model.history.ItemKey;
-import dev.stator.replication.GroupId;
-import dev.stator.replication.Limits;
-import dev.stator.replication.Timing;
-import dev.stator.simulator.cluster.ClientCall;
-import dev.stator.simulator.cluster.ClusterObserver;
-import dev.stator.simulator.cluster.NetworkConditions;
-import dev.stator.simulator.cluster.NodeConditions;
-import dev.stator.simulator.cluster.SimulatedCluster;
-import dev.stator.simulator.cluster.SimulatedNetwork;
-import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.UsualConditions;
-import dev.stator.simulator.engine.Latency;
+import dev.stator.simulator.check.BusyPartition.Break;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.engine.Simulation;
-import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.simulator.workload.Workload;
-import java.util.Comparator;
-import java.util.List;
-import java.util.OptionalLong;
-import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,218 +19,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * broken off in its midst. {@code -Dstator.seeds=N} runs more histories of each kind.
  */
 class SnapshotCopyTest {
-    private static final long MILLIS = 1_000_000;
-    private static final long SECOND = 1_000 * MILLIS;
-    private static final String TABLE = "archive";
-    private static final int ITEMS = 300;
-    private static final int ITEM_BYTES = 200;
 
-    /** Below what the writes during a copy add, so that its log cannot be kept as a whole. */
-    private static final long CATCH_UP_BYTES = 60_000;
-
-    enum Break {
-        RECEIVER_LOSES_POWER,
-        LEADER_LOSES_POWER,
-        NETWORK_IS_CUT
-    }
-
-    private static final class Copy implements ClusterObserver {
-        private final Simulation simulation;
-        private final SplittableRandom random;
-        private final Violations violations;
-        private final LogAgreementChecker log;
-        private final SimulatedCluster cluster;
-        private final SimulatedNode receiver;
-        private final GroupId group;
-        private long writes;
-        private long longestLog;
-
-        Copy(long seed, PlantedBug bug, int level) {
-            simulation = new Simulation(seed, new Trace(0, _ -> {}));
-            random = simulation.split();
-            violations = new Violations(simulation);
-            log = new LogAgreementChecker(violations, List.of());
-            cluster =
-                    new SimulatedCluster(
-                            simulation,
-                            new SimulatedCluster.Setup(
-                                    3, 0, false, 1, Timing.DEFAULT, conditions(level), bug),
-                            this);
-            cluster.nodes().forEach(SimulatedNode::start);
-            simulation.runFor(SECOND);
-            Workload workload =
-                    new Workload(
-                            cluster, new Checkers(simulation, new Guarantees(simulation, true)));
-            workload.createTable(TABLE, true);
-            runUntil(workload::tablesReady);
-            for (int item = 0; item < ITEMS; item++) {
-                write(item);
-                simulation.runFor(MILLIS);
-            }
-            simulation.runFor(SECOND);
-            group =
-                    cluster.nodes().getFirst().replicas().stream()
-                            .max(Comparator.comparingLong(ReplicaStatus::lastLsn))
-                            .orElseThrow()
-                            .group();
-            receiver = cluster.nodes().stream().filter(node -> !leads(node)).toList().getLast();
-        }
-
-        private static UsualConditions conditions(int level) {
-            return new UsualConditions(
-                    new NodeConditions(
-                            Latency.micros(200, 2_000),
-                            Latency.micros(20, 5_000),
-                            Latency.micros(1_000, 20_000),
-                            Latency.micros(200_000, 400_000),
-                            64 << 20),
-                    NetworkConditions.calm(Latency.micros(100, 2_000)),
-                    new Limits(16, 1 << 20, 1_000, 1 << 20, 25_000, CATCH_UP_BYTES, 1 << 20, 200),
-                    true,
-                    false,
-                    AutoAdmin.StreamPeriods.DEFAULT.shardMillis(),
-                    level,
-                    SplitLimits.DEFAULT);
-        }
-
-        private Stream<ReplicaStatus> replica(SimulatedNode node) {
-            return node.replicas().stream().filter(replica -> replica.group().equals(group));
-        }
-
-        private boolean leads(SimulatedNode node) {
-            return replica(node).anyMatch(ReplicaStatus::leads);
-        }
-
-        /** The receiver is away until the log is cut, and comes back. */
-        void begin() {
-            receiver.crash(SimulatedNode.Crash.POWER);
-            for (int i = 0; i < ITEMS; i++) {
-                write(random.nextInt(ITEMS));
-                simulation.runFor(5 * MILLIS);
-            }
-            receiver.start();
-            writeUntil(() -> receiver.isVoid(group));
-        }
-
-        void breakOff(Break how) {
-            long at = simulation.nowNanos() + (800 + random.nextLong(1_500)) * MILLIS;
-            writeUntil(() -> simulation.nowNanos() >= at);
-            assertThat(receiver.isVoid(group)).as("the copy is under way").isTrue();
-            SimulatedNode leader = cluster.nodes().stream().filter(this::leads).toList().getFirst();
-            if (how == Break.NETWORK_IS_CUT) {
-                SimulatedNetwork.Cut cut = cluster.network().cut().link(leader.id(), receiver.id());
-                long mendedAt = simulation.nowNanos() + Timing.DEFAULT.stallNanos() + SECOND;
-                while (simulation.nowNanos() < mendedAt) {
-                    write(random.nextInt(ITEMS));
-                    simulation.runFor(SECOND / 10);
-                }
-                cut.mend();
-            } else {
-                SimulatedNode node = how == Break.LEADER_LOSES_POWER ? leader : receiver;
-                node.crash(SimulatedNode.Crash.POWER);
-                simulation.runFor(SECOND / 2);
-                node.start();
-            }
-        }
-
-        void end() {
-            writeUntil(() -> replica(receiver).anyMatch(ReplicaStatus::whole));
-        }
-
-        private void runUntil(BooleanSupplier done) {
-            long end = simulation.nowNanos() + 60 * SECOND;
-            while (!done.getAsBoolean() && !simulation.stopped()) {
-                assertThat(simulation.nowNanos()).as("the time").isLessThan(end);
-                simulation.runFor(20 * MILLIS);
-            }
-        }
-
-        private void writeUntil(BooleanSupplier done) {
-            runUntil(() -> {
-                // The row that is copied last changes most often.
-                write(random.nextInt(3) == 0 ? ITEMS - 1 : random.nextInt(ITEMS));
-                return done.getAsBoolean();
-            });
-        }
-
-        private void write(int item) {
-            ItemKey key = new ItemKey(TABLE, "all", "item%03d".formatted(item));
-            ItemImage image = ItemImage.of(OptionalLong.of(++writes), OptionalLong.empty());
-            PutItemRequest put =
-                    new PutItemRequest(
-                            TABLE,
-                            ItemForm.item(key, image, writes, ITEM_BYTES),
-                            WriteCondition.NONE,
-                            ExpressionAttributes.NONE,
-                            new WriteReturns(
-                                    ReturnValue.NONE,
-                                    ReturnConsumedCapacity.NONE,
-                                    ReturnItemCollectionMetrics.NONE));
-            for (SimulatedNode node : cluster.nodes()) {
-                if (node.request(new Unheeded(), put)) {
-                    return;
-                }
-            }
-        }
-
-        long times(RareEvent event) {
-            return simulation.events().times(event);
-        }
-
-        @Override
-        public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
-            for (ReplicaStatus replica : replicas) {
-                if (replica.leads()) {
-                    longestLog = Math.max(longestLog, replica.lastLsn() - replica.baseLsn());
-                }
-            }
-        }
-
-        @Override
-        public void applied(SimulatedNode node, StoreBatch batch) {
-            log.applied(node.id(), batch);
-        }
-
-        @Override
-        public void filled(SimulatedNode node, GroupId whole) {
-            log.snapshots().filled(node, whole);
-        }
-
-        @Override
-        public void crashed(SimulatedNode node) {
-            log.crashed(node.id());
-        }
-
-        @Override
-        public void replicaStopped(SimulatedNode node, GroupId stopped, String reason) {
-            violations.add("nodes", reason);
-        }
-
-        @Override
-        public void failed(SimulatedNode node, Throwable cause) {
-            throw new AssertionError(node.name(), cause);
-        }
-
-        @Override
-        public void cannotStart(SimulatedNode node, Throwable cause) {
-            failed(node, cause);
-        }
-    }
-
-    private static final class Unheeded implements ClientCall {
-
-        @Override
-        public void answered(ApiResponse response) {}
-
-        @Override
-        public void failed(ApiError error) {}
-
-        @Override
-        public void lost() {}
-    }
-
-    private static Copy brokenCopy(Break how, long seed, PlantedBug bug, int level) {
-        Copy copy = new Copy(seed, bug, level);
+    private static BusyPartition brokenCopy(Break how, long seed, PlantedBug bug, int level) {
+        BusyPartition copy = new BusyPartition(seed, bug, level, false);
         copy.begin();
         copy.breakOff(how);
         copy.end();
@@ -281,7 +37,7 @@ class SnapshotCopyTest {
     @ParameterizedTest(name = "{0}, seed {1}")
     @MethodSource("breaksAndSeeds")
     void aCopyGoesOnWhereItWasBrokenOff(Break how, long seed) {
-        Copy copy = brokenCopy(how, seed, PlantedBug.NONE, FeatureLevel.HIGHEST);
+        BusyPartition copy = brokenCopy(how, seed, PlantedBug.NONE, FeatureLevel.HIGHEST);
 
         assertThat(copy.violations.found()).isEmpty();
         assertThat(copy.times(RareEvent.SNAPSHOT_RESUMED)).isPositive();
@@ -290,9 +46,9 @@ class SnapshotCopyTest {
 
     @Test
     void theLogIsCutWhileACopyFollowsIt() {
-        Copy copy = new Copy(1, PlantedBug.NONE, FeatureLevel.HIGHEST);
+        BusyPartition copy = new BusyPartition(1, PlantedBug.NONE, FeatureLevel.HIGHEST, false);
         copy.begin();
-        copy.simulation.runFor(SECOND / 2);
+        copy.simulation.runFor(BusyPartition.SECOND / 2);
         copy.longestLog = 0;
         long before = copy.writes;
         copy.end();
@@ -304,7 +60,7 @@ class SnapshotCopyTest {
 
     @Test
     void aCopyOfAnEarlierFeatureLevelBeginsAnew() {
-        Copy copy =
+        BusyPartition copy =
                 brokenCopy(Break.RECEIVER_LOSES_POWER, 1, PlantedBug.NONE, FeatureLevel.NODES_JOIN);
 
         assertThat(copy.violations.found()).isEmpty();

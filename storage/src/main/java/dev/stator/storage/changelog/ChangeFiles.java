@@ -98,6 +98,14 @@ final class ChangeFiles {
         disk.delete(name.toString());
     }
 
+    /** Also those that were begun, and that no reader has seen. */
+    synchronized void deleteAll() throws IOException {
+        files.clear();
+        for (String name : disk.list()) {
+            disk.delete(name);
+        }
+    }
+
     void syncDirectory() throws IOException {
         disk.syncDirectory();
     }

@@ -486,7 +486,38 @@ public final class ChangeLog implements AutoCloseable {
         gone.forEach(given::forget);
     }
 
-    private long sizeBytes() {
+    /** Deletes the oldest files until no more than so much is left. */
+    void shrinkTo(long bytesMax) throws IOException {
+        for (ChangeFile file : files.all()) {
+            if (sizeBytes() <= bytesMax) {
+                return;
+            }
+            if (!file.name().sealed()) {
+                endNewest();
+            }
+            delete(file);
+        }
+    }
+
+    /** Forgets all entries and deletes all files, whatever has failed before. */
+    void discard() throws IOException {
+        given.clear();
+        incomplete.clear();
+        endNewest();
+        files.deleteAll();
+        failure = null;
+    }
+
+    /** What the files leave of the budget; below zero until old ones are deleted. */
+    long roomBytes() {
+        return options.budgetBytes() - sizeBytes();
+    }
+
+    ChangeLogOptions options() {
+        return options;
+    }
+
+    long sizeBytes() {
         return files.all().stream().mapToLong(ChangeFile::sizeBytes).sum();
     }
 

@@ -88,6 +88,15 @@ final class GivenEntries {
         }
     }
 
+    synchronized void clear() {
+        groups.clear();
+        unflushed.clear();
+    }
+
+    synchronized boolean knows(long group) {
+        return groups.containsKey(group);
+    }
+
     synchronized Next next(long group, long afterLsn) {
         Group known = groups.get(group);
         if (known == null) {

@@ -1,0 +1,129 @@
+package dev.stator.storage.changelog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.node.ShardPort;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.DiskFile;
+import dev.stator.storage.disk.ForwardingDisk;
+import dev.stator.storage.disk.MemoryDisk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class BacklogTest {
+    private static final GroupId GROUP = new GroupId(7);
+    private static final int BUDGET_BYTES = 80_000;
+
+    private final List<String> losses = new ArrayList<>();
+    private boolean fails;
+    private final Disk disk =
+            new ForwardingDisk(new MemoryDisk()) {
+                @Override
+                protected DiskFile opened(DiskFile file) {
+                    return file;
+                }
+
+                @Override
+                public DiskFile create(String name) throws IOException {
+                    if (fails) {
+                        throw new IOException("No space left on device");
+                    }
+                    return super.create(name);
+                }
+            };
+    private final ChangeLog streams =
+            ChangeLog.open(
+                    new MemoryDisk(),
+                    new UUID(1, 2),
+                    ChangeLogOptions.keeping(ChangeLogOptions.RETENTION_MILLIS, BUDGET_BYTES),
+                    losses::add);
+    private Backlog backlog = Backlog.open(disk, streams, losses::add);
+
+    BacklogTest() throws IOException {}
+
+    /** Of a thousand bytes each. */
+    private static List<LogEntry> entries(long first, long last) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(lsn ->
+                        new LogEntry(lsn, Ballot.NONE, LogEntry.Kind.COMMAND, new byte[1000]))
+                .toList();
+    }
+
+    private void keep(long first, long last) throws IOException {
+        assertThat(backlog.keep(GROUP, entries(first, last), 0)).isTrue();
+        backlog.tidy(0, false);
+    }
+
+    private List<Long> kept() {
+        List<Long> lsns = new ArrayList<>();
+        backlog.read(GROUP, 0, Long.MAX_VALUE - 1, (entry, _) -> lsns.add(entry.lsn()));
+        return lsns;
+    }
+
+    @Test
+    void entriesOutlastARestartAndGoAfterTheirTime() throws IOException {
+        backlog.keep(GROUP, entries(1, 3), 0);
+        backlog.close();
+        backlog = Backlog.open(disk, streams, losses::add);
+        assertThat(kept()).containsExactly(1L, 2L, 3L);
+
+        backlog.tidy(ShardPort.BACKLOG_KEPT.toMillis(), false);
+
+        assertThat(backlog.has(GROUP)).isFalse();
+        assertThat(disk.list()).isEmpty();
+    }
+
+    @Test
+    void nothingIsTakenBeyondTheBudget() throws IOException {
+        keep(1, 60);
+
+        assertThat(backlog.keep(GROUP, entries(61, 80), 0)).isFalse();
+        assertThat(kept()).hasSize(60);
+    }
+
+    @Test
+    void theOldestFilesMakeRoomForStreams() throws IOException {
+        keep(1, 30);
+        keep(31, 60);
+
+        entries(1, 40).forEach(entry -> streams.give(new GroupId(8), entry, 0));
+        streams.flush();
+        streams.tidy(0, _ -> true);
+        backlog.tidy(0, false);
+
+        assertThat(kept()).hasSize(30).startsWith(31L);
+        assertThat(backlog.sizeBytes() + streams.status().bytes()).isLessThan(BUDGET_BYTES);
+        assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void aFullDiskGetsAllItsRoomBack() throws IOException {
+        keep(1, 30);
+
+        backlog.tidy(0, true);
+
+        assertThat(disk.list()).isEmpty();
+        assertThat(backlog.keep(GROUP, entries(31, 31), 0)).isFalse();
+    }
+
+    @Test
+    void afterAFailedWriteItBeginsAnew() throws IOException {
+        keep(1, 30);
+        fails = true;
+        keep(31, 32);
+        assertThat(losses).singleElement().asString().contains("No space left");
+        assertThat(disk.list()).isEmpty();
+
+        fails = false;
+        keep(33, 34);
+
+        assertThat(kept()).containsExactly(33L, 34L);
+    }
+}
