@@ -3,7 +3,6 @@ package dev.stator.core.node;
 import dev.stator.replication.ReplicationGroup;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +36,13 @@ final class AwakeReplicas {
         long onTick(boolean mayCampaign);
 
         boolean campaigns();
+
+        /** Always the same one. */
+        WakeQueue.Link link();
     }
 
     /** In the order in which they are called. */
-    private final SequencedSet<Sleeper> awake = new LinkedHashSet<>();
+    private final WakeQueue awake = new WakeQueue();
 
     /** Those that campaigned when they were called last. */
     private final SequencedSet<Sleeper> campaigning = new LinkedHashSet<>();
@@ -51,9 +53,6 @@ final class AwakeReplicas {
     /** Those that sleep, by the time at which they want to be woken. */
     private final NavigableMap<Long, List<Sleeper>> alarms = new TreeMap<>();
 
-    /** The same the other way round; never iterated. An alarm that is not here is void. */
-    private final Map<Sleeper, Long> alarmOf = new HashMap<>();
-
     /** One is here no more since the last tick. */
     private boolean removed;
 
@@ -63,7 +62,7 @@ final class AwakeReplicas {
     }
 
     void addAll(Collection<? extends Sleeper> replicas) {
-        awake.addAll(replicas);
+        replicas.forEach(awake::add);
     }
 
     /** The replica is here no more. */
@@ -71,7 +70,7 @@ final class AwakeReplicas {
         awake.remove(replica);
         candidates.remove(replica);
         campaigning.remove(replica);
-        alarmOf.remove(replica);
+        replica.link().hasAlarm = false;
         removed = true;
     }
 
@@ -114,7 +113,7 @@ final class AwakeReplicas {
         }
         if (idleNanos == ReplicationGroup.AWAITS_TURN) {
             candidates.add(replica);
-        } else {
+        } else if (!candidates.isEmpty()) {
             candidates.remove(replica);
         }
         if (idleNanos <= 0) {
@@ -131,7 +130,9 @@ final class AwakeReplicas {
         while (!alarms.isEmpty() && alarms.firstKey() <= nowNanos) {
             Map.Entry<Long, List<Sleeper>> due = alarms.pollFirstEntry();
             for (Sleeper replica : due.getValue()) {
-                if (alarmOf.remove(replica, due.getKey())) {
+                WakeQueue.Link link = replica.link();
+                if (link.hasAlarm && link.alarmNanos == due.getKey()) {
+                    link.hasAlarm = false;
                     awake.add(replica);
                 }
             }
@@ -140,9 +141,10 @@ final class AwakeReplicas {
 
     /** An earlier one stays: to be woken in vain costs less than to look for it. */
     private void setAlarm(Sleeper replica, long atNanos) {
-        Long known = alarmOf.get(replica);
-        if (known == null || known > atNanos) {
-            alarmOf.put(replica, atNanos);
+        WakeQueue.Link link = replica.link();
+        if (!link.hasAlarm || link.alarmNanos > atNanos) {
+            link.hasAlarm = true;
+            link.alarmNanos = atNanos;
             alarms.computeIfAbsent(atNanos, _ -> new ArrayList<>()).add(replica);
         }
     }

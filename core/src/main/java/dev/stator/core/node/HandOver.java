@@ -77,7 +77,7 @@ final class HandOver {
 
     /** The replica's store has applied more, which is what a new leader waits for last. */
     void onApplied(HostedReplica replica) {
-        if (beginning.contains(replica) && replica.partition().serves()) {
+        if (!beginning.isEmpty() && beginning.contains(replica) && replica.partition().serves()) {
             beginning.remove(replica);
             shard.port().serves(replica.id(), true);
         }

@@ -83,6 +83,7 @@ final class HostedReplica
     private @Nullable Defect defect;
 
     private final Freshness freshness = new Freshness();
+    private final WakeQueue.Link link = new WakeQueue.Link(this);
 
     /**
      * Why this replica cannot go on as it is.
@@ -449,6 +450,11 @@ final class HostedReplica
         long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
         long expiryNanos = !isVoid ? partition.expireItems(shard.nowNanos()) : Long.MAX_VALUE;
         return feeds ? 0 : Math.min(idleNanos, expiryNanos);
+    }
+
+    @Override
+    public WakeQueue.Link link() {
+        return link;
     }
 
     @Override

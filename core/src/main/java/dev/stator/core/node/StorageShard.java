@@ -27,6 +27,7 @@ import dev.stator.replication.NodeMessage;
 import dev.stator.replication.RecoveredReplica;
 import dev.stator.replication.Timing;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,6 +68,10 @@ public final class StorageShard {
     private final HandOver handOver;
 
     private final NavigableMap<GroupId, HostedReplica> replicas = new TreeMap<>();
+
+    /** The same, for one of thousands at each message. Never iterated. */
+    private final Map<GroupId, HostedReplica> byId = new HashMap<>();
+
     private final Tombstones tombstones;
     private final LoggedReplicas logged;
 
@@ -243,6 +248,7 @@ public final class StorageShard {
 
     private void add(HostedReplica replica) {
         replicas.put(replica.id(), replica);
+        byId.put(replica.id(), replica);
         tenants.add(replica);
         routes.holds(replica.id());
         snapshots.receiver().hosts(replica.id());
@@ -261,7 +267,7 @@ public final class StorageShard {
             return;
         }
         open(descriptor, null, StorePosition.NONE);
-        HostedReplica replica = replicas.get(descriptor.group());
+        HostedReplica replica = byId.get(descriptor.group());
         if (replica != null && replica.isUsable()) {
             replica.group().checkpoint();
             replica.group().begin(nowNanos);
@@ -289,11 +295,11 @@ public final class StorageShard {
 
     /** The replica of a group, unless it is still to get its first log. */
     Optional<HostedReplica> member(GroupId group) {
-        return Optional.ofNullable(tombstones.find(group).isPresent() ? null : replicas.get(group));
+        return Optional.ofNullable(tombstones.find(group).isPresent() ? null : byId.get(group));
     }
 
     boolean hosts(GroupId group) {
-        return replicas.containsKey(group);
+        return byId.containsKey(group);
     }
 
     /**
@@ -363,10 +369,10 @@ public final class StorageShard {
                                             from, new Message.ReplicaDropped(callId, group)));
             case MembershipMessage.JoinGroup(var descriptor) -> join(descriptor);
             case MembershipMessage.ChangeMembers(GroupId group, var members) ->
-                    Optional.ofNullable(replicas.get(group))
+                    Optional.ofNullable(byId.get(group))
                             .ifPresent(replica -> replica.changeMembers(members));
             case MembershipMessage.TellRemoved(GroupId group, NodeId node) ->
-                    Optional.ofNullable(replicas.get(group))
+                    Optional.ofNullable(byId.get(group))
                             .ifPresent(replica -> replica.group().tellRemoved(node));
             case SplitMessage.HostChild(var descriptor, long lsn) -> hostChild(descriptor, lsn);
             case SplitMessage.SplitPartition split ->
@@ -378,7 +384,7 @@ public final class StorageShard {
             case IndexMessage.ChangesNotTaken notTaken ->
                     onIndexMessage(notTaken.source(), from, notTaken);
             case SnapshotMessage snapshot ->
-                    snapshots.onMessage(replicas.get(snapshot.group()), from, snapshot, nowNanos);
+                    snapshots.onMessage(byId.get(snapshot.group()), from, snapshot, nowNanos);
             default ->
                     throw new IllegalArgumentException(
                             "not a message for a storage node: " + envelope);
@@ -386,7 +392,7 @@ public final class StorageShard {
     }
 
     private void onCall(Address from, Message.PartitionCall call) {
-        HostedReplica replica = replicas.get(call.group());
+        HostedReplica replica = byId.get(call.group());
         if (replica == null || !replica.isUsable()) {
             absent.handle(call, said -> answer(from, new PartitionAnswer(call.callId(), said)));
         } else if (from.role() == Address.Role.ADMIN
@@ -401,7 +407,7 @@ public final class StorageShard {
     }
 
     private void onGroupMessage(Address from, GroupId group, GroupMessage message) {
-        HostedReplica replica = replicas.get(group);
+        HostedReplica replica = byId.get(group);
         if (replica == null) {
             message.answerWithoutReplica(setup.self())
                     .ifPresent(answer -> answer(from, new Message.Replication(group, answer)));
@@ -416,7 +422,7 @@ public final class StorageShard {
     }
 
     private void onIndexMessage(GroupId group, Address from, IndexMessage message) {
-        HostedReplica replica = replicas.get(group);
+        HostedReplica replica = byId.get(group);
         if (replica != null) {
             awake.add(replica);
             replica.indexes().onMessage(from, message);
@@ -432,7 +438,7 @@ public final class StorageShard {
                 new Leases.GroupNews() {
                     @Override
                     public void ceded(NodeMessage.GroupBallot ceded) {
-                        HostedReplica replica = replicas.get(ceded.group());
+                        HostedReplica replica = byId.get(ceded.group());
                         if (replica != null) {
                             awake.add(replica);
                             replica.group().onCeded(ceded.ballot(), nowNanos);
@@ -441,7 +447,7 @@ public final class StorageShard {
 
                     @Override
                     public void withdrawn(NodeId follower, NodeMessage.GroupBallot withdrawn) {
-                        HostedReplica replica = replicas.get(withdrawn.group());
+                        HostedReplica replica = byId.get(withdrawn.group());
                         if (replica != null) {
                             awake.add(replica);
                             replica.group().onWithdrawn(follower, withdrawn.ballot());
@@ -458,8 +464,15 @@ public final class StorageShard {
     public void onLogSynced(long records, long now) {
         nowNanos = now;
         for (HostedReplica replica : tickets.onSynced(records)) {
-            awake.add(replica);
+            wakeUnlessFollower(replica);
             replica.afterSync();
+        }
+    }
+
+    /** What its disks have done changes nothing that a follower would do as time passes. */
+    private void wakeUnlessFollower(HostedReplica replica) {
+        if (replica.leads() || replica.campaigns()) {
+            awake.add(replica);
         }
     }
 
@@ -472,9 +485,9 @@ public final class StorageShard {
     /** The store has applied the group's log up to the LSN. */
     public void onStoreApplied(GroupId group, long lsn, long now) {
         nowNanos = now;
-        HostedReplica replica = replicas.get(group);
+        HostedReplica replica = byId.get(group);
         if (replica != null && !replica.stopped()) {
-            awake.add(replica);
+            wakeUnlessFollower(replica);
             if (splits.onApplied(replica, lsn)) {
                 if (handOver.mayCampaign()) {
                     awake.tickNow(replica, now);
@@ -491,7 +504,7 @@ public final class StorageShard {
         nowNanos = now;
         checkpoints.onFlushed();
         lsns.forEach((id, lsn) -> {
-            HostedReplica replica = replicas.get(new GroupId(id));
+            HostedReplica replica = byId.get(new GroupId(id));
             if (replica != null && !replica.stopped()) {
                 awake.add(replica);
                 replica.group().onFlushed(lsn);
@@ -513,7 +526,7 @@ public final class StorageShard {
     /** The WAL wants the group's records in its present segment, so that an old one can go. */
     public void checkpoint(GroupId group, long now) {
         nowNanos = now;
-        HostedReplica replica = replicas.get(group);
+        HostedReplica replica = byId.get(group);
         // A replica that joins has only a tombstone until it has its first log.
         if (!tombstones.checkpoint(group) && replica != null) {
             checkpoints.want(replica, now);
@@ -616,6 +629,7 @@ public final class StorageShard {
         if (replica == null) {
             return;
         }
+        byId.remove(group);
         awake.remove(replica);
         checkpoints.forget(replica);
         routes.holdsNoMore(group);
@@ -638,7 +652,7 @@ public final class StorageShard {
      * What a stream tells of the group outlasts the replica, and must be durable before it goes.
      */
     private void drop(GroupId group, Optional<ReplicaRecord.Left> left, Runnable afterwards) {
-        HostedReplica replica = replicas.get(group);
+        HostedReplica replica = byId.get(group);
         Runnable then =
                 () -> {
                     drop(group, left);

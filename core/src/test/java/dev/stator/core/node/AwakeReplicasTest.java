@@ -16,6 +16,12 @@ class AwakeReplicasTest {
         boolean wantsToLead;
         long idleNanos;
         int ticks;
+        private final WakeQueue.Link link = new WakeQueue.Link(this);
+
+        @Override
+        public WakeQueue.Link link() {
+            return link;
+        }
 
         @Override
         public long onTick(boolean mayCampaign) {
