@@ -32,17 +32,28 @@ final class PartitionTree {
 
     private final PartitionPacking packing = new PartitionPacking();
     private final GroupIndex groups = new GroupIndex();
+    private final RecentRoutes recent = new RecentRoutes();
     private PerkleTree<PartitionBlock> blocks = PerkleTree.empty(PartitionBlock::content);
 
     /** Empty also where the partition that holds the spot is yet to be told. */
     Optional<PartitionRoute> find(TableId owner, Spot spot) {
         return switch (spot) {
-            case Spot.At(PlacementKey key) ->
-                    below(owner, key, true).filter(route -> route.range().contains(key));
+            case Spot.At(PlacementKey key) -> at(owner, key);
             case Spot.Below(Optional<PlacementKey> key) when key.isPresent() ->
                     below(owner, key.get(), false).filter(route -> reaches(route, key.get()));
             case Spot.Below _ -> last(owner).filter(route -> route.range().to() == null);
         };
+    }
+
+    private Optional<PartitionRoute> at(TableId owner, PlacementKey key) {
+        PartitionRoute known = recent.find(blocks, owner, key);
+        if (known != null) {
+            return Optional.of(known);
+        }
+        Optional<PartitionRoute> found =
+                below(owner, key, true).filter(route -> route.range().contains(key));
+        found.ifPresent(route -> recent.put(owner, key, route));
+        return found;
     }
 
     private static boolean reaches(PartitionRoute route, PlacementKey key) {
