@@ -120,7 +120,7 @@ final class HostedReplica
                         this);
         boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
         Partition found = isWhole ? partitionAt(position) : null;
-        this.partition = found == null ? new Partition(descriptor, this, shard.itemCache()) : found;
+        this.partition = found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
         this.isVoid = found == null;
     }
 
@@ -140,7 +140,7 @@ final class HostedReplica
     private @Nullable Partition partitionAt(StorePosition position) {
         try {
             return new Partition(
-                    descriptor, this, shard.itemCache(), position.appliedLsn(), position.state());
+                    descriptor, this, shard.itemCache(id()), position.appliedLsn(), position.state());
         } catch (MalformedEncodingException e) {
             return null;
         }
@@ -231,7 +231,7 @@ final class HostedReplica
             return false;
         }
         isVoid = false;
-        partition = new Partition(descriptor, this, shard.itemCache(), lsn, encodedState);
+        partition = new Partition(descriptor, this, shard.itemCache(id()), lsn, encodedState);
         PartitionState state = PartitionState.decode(encodedState);
         holds(lsn, state.appliedBallot());
         group.onSnapshotInstalled(lsn, state.appliedBallot(), configuration(state));

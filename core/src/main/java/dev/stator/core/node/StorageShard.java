@@ -52,6 +52,9 @@ public final class StorageShard {
     /** A run of a node makes fewer calls than this many bits can tell apart. */
     private static final int INCARNATION_SHIFT = 40;
 
+    /** A larger one would fill with the absent items of tables that were deleted. */
+    private static final long SYSTEM_CACHE_BYTES = 128 << 10;
+
     private static final long NO_GROUP = -1;
 
     private final Setup setup;
@@ -60,6 +63,7 @@ public final class StorageShard {
     private final Address address;
     private final Snapshots snapshots;
     private final ItemCache itemCache;
+    private final ItemCache systemCache;
     private final Reports reports;
     private final RouteReporter routes;
     private final Checkpoints checkpoints;
@@ -142,6 +146,7 @@ public final class StorageShard {
         this.snapshots = new Snapshots(this);
         this.absent = new AbsentReplicas(port);
         this.itemCache = new ItemCache(setup.itemCacheBytes());
+        this.systemCache = new ItemCache(Math.min(SYSTEM_CACHE_BYTES, setup.itemCacheBytes()));
         this.checkpoints = new Checkpoints(setup.limits().retainedBytes());
         this.logs = new LogBudget(setup.limits(), nowNanos);
         this.intake = new Intake(setup.limits(), port, logs);
@@ -553,6 +558,7 @@ public final class StorageShard {
         }
         snapshots.onTick();
         itemCache.sweep();
+        systemCache.sweep();
         reports.onTick(replicas, now);
     }
 
@@ -772,8 +778,8 @@ public final class StorageShard {
         return intake;
     }
 
-    ItemCache itemCache() {
-        return itemCache;
+    ItemCache itemCache(GroupId group) {
+        return group.equals(GroupId.SYSTEM) ? systemCache : itemCache;
     }
 
     Leases leases() {
