@@ -36,7 +36,6 @@ import dev.stator.core.wire.NodeUsage;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.SplitMessage.SplitDecided;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.table.IndexStatus;
@@ -57,7 +56,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -183,9 +181,6 @@ final class SmallWorld {
     long interruptAt = -1;
 
     Runnable interrupt = () -> {};
-
-    /** What a parent answers when it is asked to split. */
-    Function<SplitPartition, Optional<SplitDecided>> splits = _ -> Optional.empty();
 
     /** All that any node was told. */
     GroupRanges ended = GroupRanges.NONE;
@@ -368,8 +363,7 @@ final class SmallWorld {
                 ended = ended.with(groups.ranges());
                 checkNoneHasEnded();
             }
-            case SplitPartition split ->
-                    splits.apply(split).ifPresent(said -> reply(envelope, said));
+            case SplitPartition _ -> {} // A test answers for the parent.
             case DefineTable define -> defined(host, envelope, define);
             case EndShard end -> endShard(host, envelope, end);
             case Message other -> throw new AssertionError("not expected: " + other);
