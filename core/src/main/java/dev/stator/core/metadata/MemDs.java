@@ -18,6 +18,7 @@ import dev.stator.core.wire.MetadataMessage.ProgressTold;
 import dev.stator.core.wire.MetadataMessage.PushNodes;
 import dev.stator.core.wire.MetadataMessage.PushPieces;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.MetadataMessage.PushSplits;
 import dev.stator.core.wire.MetadataMessage.PushTables;
 import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
 import dev.stator.core.wire.MetadataMessage.RoutesCompared;
@@ -66,8 +67,8 @@ import org.jspecify.annotations.Nullable;
  *       like any push, by which auto-admin sees that the node is there.
  * </ul>
  *
- * Storage nodes tell it who leads the groups, and what it has missed of that it {@linkplain
- * RouteRepair takes from other MemDS nodes}. Owned by one thread.
+ * Storage nodes tell it of splits, and who leads the groups. The leaders that it has missed it
+ * {@linkplain RouteRepair takes from other MemDS nodes}. Owned by one thread.
  */
 public final class MemDs {
     /** By the clock of the MemDS node. */
@@ -153,6 +154,7 @@ public final class MemDs {
             }
             case PushRoutes(var routes) ->
                     routes.forEach(route -> tables.partitions().put(route, true));
+            case PushSplits(var splits) -> splits.forEach(tables.partitions()::put);
             case CompareRoutes question -> {
                 if (ready) { // Else nearly everything differs, and it has nothing to give.
                     answer(from, repair.answer(question));

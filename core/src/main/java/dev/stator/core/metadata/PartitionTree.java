@@ -3,10 +3,12 @@ package dev.stator.core.metadata;
 import dev.stator.core.metadata.PerkleTree.Entry;
 import dev.stator.core.wire.MetadataMessage.Branch;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.MadeSplit;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
@@ -14,6 +16,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +110,8 @@ final class PartitionTree {
     }
 
     /**
-     * Adds a partition, or changes the one with its first key, whose leader stays known.
+     * Adds a partition, or changes the one with its first key, whose leader stays known. Ranges
+     * only shrink, so of two ends the lower one is the newer.
      *
      * @return whether that is news
      */
@@ -131,11 +135,53 @@ final class PartitionTree {
                 "a first key went to another group",
                 before.partition().groupId(),
                 partition.groupId());
-        if (before.partition().equals(partition)) {
+        KeyRange range = before.partition().range();
+        PartitionDescriptor merged =
+                range.contains(partition.range()) ? partition : within(range, partition);
+        if (before.partition().equals(merged)) {
             return false;
         }
-        replace(floor, position - 1, new KnownPartition(partition, before.report()));
+        replace(floor, position - 1, new KnownPartition(merged, before.report()));
         return true;
+    }
+
+    /**
+     * Divides the parent where it is known as it was right before the split. Else the split is
+     * known, or an earlier one is missing, whose keys would be left without a partition.
+     */
+    void put(MadeSplit split) {
+        TableId owner = split.child().owner();
+        PartitionDescriptor child = split.child().partition();
+        KeyRange upper = child.range();
+        boolean isNext =
+                find(owner, new Spot.Below(Optional.ofNullable(upper.to())))
+                        .filter(last -> last.group().equals(split.parent()))
+                        .map(PartitionRoute::range)
+                        .filter(whole -> Objects.equals(whole.to(), upper.to()))
+                        .filter(whole -> whole.from().compareTo(upper.from()) < 0)
+                        .isPresent();
+        if (isNext) {
+            PartitionDescriptor parent = find(owner, split.parent()).orElseThrow();
+            put(owner, within(new KeyRange(parent.range().from(), upper.from()), parent));
+            put(owner, child);
+        }
+    }
+
+    private static PartitionDescriptor within(KeyRange range, PartitionDescriptor partition) {
+        return new PartitionDescriptor(
+                partition.partitionId(), range, partition.groupId(), partition.members());
+    }
+
+    /** Whether every key of the owner is in a partition that is known. */
+    boolean isWhole(TableId owner) {
+        PlacementKey next = PlacementKey.FIRST;
+        for (KnownPartition known : all(owner)) {
+            if (!known.partition().range().from().equals(next)) {
+                return false;
+            }
+            next = known.partition().range().to();
+        }
+        return next == null;
     }
 
     /** Below all that is known of the owner. */

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *            None is left, or no answer comes: RESTING
  * </pre>
  *
- * Nodes that know the same exchange one digest. Only routes are taken: tables and ranges come from
- * auto-admin alone, since a node that was cut off could bring back what was removed.
+ * Nodes that know the same exchange one digest. Only routes are taken: tables and ranges are told
+ * again and again, and a node that was cut off could bring back what was removed.
  */
 final class RouteRepair {
     /** From one comparison to the next, and how long an answer is waited for. */

@@ -122,12 +122,13 @@ final class RoutingTable {
         piece.routes().forEach(route -> partitions.put(route, changed.contains(route.group())));
     }
 
-    /** Whether all partitions are known of the table that the piece is of. */
+    /** Whether all partitions are known of the piece's table. Leaders may have told of more. */
     boolean isComplete(TablePiece piece) {
         TableEntry table = byId.get(idKey(piece.table()));
         return table != null
                 && ownersOf(table).stream().mapToLong(partitions::count).sum()
-                        == piece.partitionCount();
+                        >= piece.partitionCount()
+                && ownersOf(table).stream().allMatch(partitions::isWhole);
     }
 
     private static Set<TableId> ownersOf(TableEntry table) {

@@ -120,7 +120,8 @@ final class HostedReplica
                         this);
         boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
         Partition found = isWhole ? partitionAt(position) : null;
-        this.partition = found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
+        this.partition =
+                found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
         this.isVoid = found == null;
     }
 
@@ -140,7 +141,11 @@ final class HostedReplica
     private @Nullable Partition partitionAt(StorePosition position) {
         try {
             return new Partition(
-                    descriptor, this, shard.itemCache(id()), position.appliedLsn(), position.state());
+                    descriptor,
+                    this,
+                    shard.itemCache(id()),
+                    position.appliedLsn(),
+                    position.state());
         } catch (MalformedEncodingException e) {
             return null;
         }

@@ -1,15 +1,23 @@
 package dev.stator.core.node;
 
+import dev.stator.core.format.SplitHistory;
+import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.MadeSplit;
+import dev.stator.core.wire.MetadataMessage.OwnedPartition;
 import dev.stator.core.wire.MetadataMessage.ProgressTold;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.MetadataMessage.PushSplits;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.model.table.MemberDescriptor;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -18,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -82,13 +91,14 @@ final class Reports {
         replica.coolDown();
         findings.remove(replica.id());
         census.forget(replica.id());
+        routes.tellAgain(replica.id());
     }
 
-    /** Tells what the shard has come to lead since the last time. */
-    void tellNews() {
+    /** Tells what the shard has come to lead, or has split, since the last time. */
+    void tellNews(Map<GroupId, HostedReplica> replicas) {
         routes.takeNews()
                 .ifPresent(news -> {
-                    tellMemDs(news);
+                    tellMemDs(news, replicas);
                     tellAdmins(news);
                 });
     }
@@ -98,7 +108,7 @@ final class Reports {
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + REPORT_NANOS;
             PushRoutes slice = routes.nextRoutes();
-            tellMemDs(slice);
+            tellMemDs(slice, replicas);
             tellAdmins(slice);
             tellAdmins(progress(slice, replicas));
             tellAdmins(routes.nextReplicas());
@@ -142,6 +152,31 @@ final class Reports {
             }
         }
         return new ProgressTold(progress);
+    }
+
+    /** The splits first: MemDS takes the route only of a group that it knows. */
+    private void tellMemDs(PushRoutes told, Map<GroupId, HostedReplica> replicas) {
+        List<MadeSplit> splits =
+                led(told, replicas).stream().flatMap(parent -> lastSplit(parent).stream()).toList();
+        if (!splits.isEmpty() && port.featureLevel() >= FeatureLevel.SPLITS_ANNOUNCED) {
+            tellMemDs(new PushSplits(splits));
+        }
+        tellMemDs(told);
+    }
+
+    private static Optional<MadeSplit> lastSplit(HostedReplica parent) {
+        return parent.partition().splits().last().map(split -> made(parent, split));
+    }
+
+    private static MadeSplit made(HostedReplica parent, SplitHistory.Split split) {
+        long child = split.child().value();
+        List<MemberDescriptor> members =
+                parent.group().configuration().members().stream().map(Members::describe).toList();
+        return new MadeSplit(
+                parent.id(),
+                new OwnedPartition(
+                        new TableId(parent.descriptor().tableId()),
+                        new PartitionDescriptor(child, split.range(), child, members)));
     }
 
     private void tellMemDs(Message message) {

@@ -69,6 +69,14 @@ final class RouteReporter {
         news.putAll(led);
     }
 
+    /** What is told beside the group's route has changed, if this node leads it. */
+    void tellAgain(GroupId group) {
+        GroupRoute route = led.get(group);
+        if (route != null) {
+            news.put(group, route);
+        }
+    }
+
     boolean hasNews() {
         return !news.isEmpty();
     }

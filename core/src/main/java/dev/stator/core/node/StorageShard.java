@@ -605,7 +605,7 @@ public final class StorageShard {
             replica.flush();
         }
         unflushed.clear();
-        reports.tellNews();
+        reports.tellNews(replicas);
     }
 
     /** Gives up every leadership, so that others need not wait for leases to end. */

@@ -23,7 +23,8 @@ import java.util.List;
  *     their stream goes on
  * 5   snapshots as files of the store, racks, placement by space and load
  * 6   splits, partitions as items of their own, tables told to MemDS in pieces
- * 7   an rpc port that answers nodes only, ranges of groups that have ended
+ * 7   an rpc port that answers nodes only, ranges of groups that have ended, splits that leaders
+ *     announce
  * </pre>
  */
 public final class FeatureLevel {
@@ -53,6 +54,9 @@ public final class FeatureLevel {
 
     /** Nodes are told which groups have ended, and their WALs forget these. */
     public static final int GROUPS_END = 7;
+
+    /** Leaders tell MemDS of their splits. */
+    public static final int SPLITS_ANNOUNCED = 7;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = SILENT_PORT;
@@ -102,6 +106,9 @@ public final class FeatureLevel {
         }
         if (message instanceof MetadataMessage.GroupsEnded) {
             return GROUPS_END;
+        }
+        if (message instanceof MetadataMessage.PushSplits) {
+            return SPLITS_ANNOUNCED;
         }
         if (isAboutPartitionsApart(message)) {
             return PARTITIONS_APART;

@@ -54,6 +54,7 @@ public sealed interface Message
                     role == Address.Role.MEMDS || role == Address.Role.ADMIN;
             case MetadataMessage.PushTables _,
                     MetadataMessage.PushPieces _,
+                    MetadataMessage.PushSplits _,
                     MetadataMessage.CompareRoutes _,
                     MetadataMessage.RoutesCompared _,
                     MetadataMessage.FindGroup _,

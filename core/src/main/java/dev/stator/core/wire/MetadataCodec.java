@@ -4,6 +4,7 @@ import dev.stator.core.wire.MetadataMessage.Branch;
 import dev.stator.core.wire.MetadataMessage.GroupContents;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.MadeSplit;
 import dev.stator.core.wire.MetadataMessage.OwnedPartition;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
@@ -42,6 +43,7 @@ final class MetadataCodec {
     private static final int COMPARE_ROUTES = 23;
     private static final int ROUTES_COMPARED = 24;
     private static final int GROUPS_ENDED = 25;
+    private static final int PUSH_SPLITS = 26;
 
     private static final int SPOT_AT = 1;
     private static final int SPOT_BELOW = 2;
@@ -86,16 +88,12 @@ final class MetadataCodec {
             case MetadataMessage.PushTables push -> writePush(writer, PUSH_TABLES, push);
             case MetadataMessage.PushPieces push -> writePieces(writer, push);
             case MetadataMessage.GroupsEnded(var groups) -> writeEnded(writer, groups);
+            case MetadataMessage.PushSplits(var splits) -> writeSplits(writer, splits);
             case MetadataMessage.FindGroup question -> writeFindGroup(writer, question);
             case MetadataMessage.GroupFound answer -> writeGroupFound(writer, answer);
             case MetadataMessage.CompareRoutes question -> writeCompare(writer, question);
             case MetadataMessage.RoutesCompared answer -> writeCompared(writer, answer);
-            case MetadataMessage.TablesTaken(long callId, long term, boolean ready) -> {
-                writer.writeByte(TABLES_TAKEN);
-                writer.writeVarint(callId);
-                writer.writeVarint(term);
-                writer.writeBoolean(ready);
-            }
+            case MetadataMessage.TablesTaken answer -> writeTaken(writer, answer);
             case MetadataMessage.ProgressTold(var groups) -> {
                 writer.writeByte(PROGRESS_TOLD);
                 Fields.writeList(writer, groups, MetadataCodec::write);
@@ -145,9 +143,41 @@ final class MetadataCodec {
         Fields.writeList(writer, push.pieces(), MetadataCodec::write);
     }
 
+    private static void writeTaken(BinaryWriter writer, MetadataMessage.TablesTaken answer) {
+        writer.writeByte(TABLES_TAKEN);
+        writer.writeVarint(answer.callId());
+        writer.writeVarint(answer.term());
+        writer.writeBoolean(answer.ready());
+    }
+
     private static void writeEnded(BinaryWriter writer, GroupRanges groups) {
         writer.writeByte(GROUPS_ENDED);
         groups.write(writer);
+    }
+
+    private static void writeSplits(BinaryWriter writer, List<MadeSplit> splits) {
+        writer.writeByte(PUSH_SPLITS);
+        Fields.writeList(
+                writer,
+                splits,
+                (out, split) -> {
+                    Fields.writeGroup(out, split.parent());
+                    write(out, split.child());
+                });
+    }
+
+    private static List<MadeSplit> readSplits(BinaryReader reader) {
+        return Fields.readList(
+                reader, OWNED_BYTES_MIN, in -> new MadeSplit(Fields.readGroup(in), readOwned(in)));
+    }
+
+    private static void write(BinaryWriter writer, OwnedPartition owned) {
+        write(writer, owned.owner());
+        write(writer, owned.partition());
+    }
+
+    private static OwnedPartition readOwned(BinaryReader reader) {
+        return new OwnedPartition(readTableId(reader), readPartition(reader));
     }
 
     private static void writeFindGroup(BinaryWriter writer, MetadataMessage.FindGroup question) {
@@ -197,6 +227,7 @@ final class MetadataCodec {
                             Fields.readList(
                                     reader, CONTENTS_BYTES_MIN, MetadataCodec::readContents));
             case GROUPS_ENDED -> new MetadataMessage.GroupsEnded(GroupRanges.read(reader));
+            case PUSH_SPLITS -> new MetadataMessage.PushSplits(readSplits(reader));
             case PUSH_TABLES -> readPush(reader);
             case PUSH_PIECES ->
                     new MetadataMessage.PushPieces(
@@ -259,13 +290,7 @@ final class MetadataCodec {
     private static void write(BinaryWriter writer, TablePiece piece) {
         write(writer, piece.table());
         writer.writeVarint(piece.partitionCount());
-        Fields.writeList(
-                writer,
-                piece.partitions(),
-                (out, owned) -> {
-                    write(out, owned.owner());
-                    write(out, owned.partition());
-                });
+        Fields.writeList(writer, piece.partitions(), MetadataCodec::write);
         Fields.writeList(writer, piece.routes(), MetadataCodec::write);
     }
 
@@ -273,10 +298,7 @@ final class MetadataCodec {
         return new TablePiece(
                 readTableId(reader),
                 reader.readVarint(),
-                Fields.readList(
-                        reader,
-                        OWNED_BYTES_MIN,
-                        in -> new OwnedPartition(readTableId(in), readPartition(in))),
+                Fields.readList(reader, OWNED_BYTES_MIN, MetadataCodec::readOwned),
                 readRoutes(reader));
     }
 

@@ -41,6 +41,20 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
+     * The last split that the log of a partition has made.
+     *
+     * @param child as it began, with the members that its parent has
+     */
+    record MadeSplit(GroupId parent, OwnedPartition child) {}
+
+    /** A storage node tells every MemDS the splits of the groups of a {@link PushRoutes}. */
+    record PushSplits(List<MadeSplit> splits) implements MetadataMessage {
+        public PushSplits {
+            splits = List.copyOf(splits);
+        }
+    }
+
+    /**
      * What the leader of a group has counted in it.
      *
      * @param ballotRound of that leader
@@ -167,7 +181,7 @@ public sealed interface MetadataMessage extends Message {
 
     /**
      * Some partitions of a table and its indexes. Each takes the place of the one with the same
-     * first key; none is ever removed but with its owner.
+     * first key, and gives it no keys back; none is ever removed but with its owner.
      *
      * @param partitionCount how many the table and its indexes have in all
      * @param routes what is known of the groups of these, where anything is

@@ -7,10 +7,16 @@ import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.SplitHistory;
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.metadata.Members;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MetadataMessage.MadeSplit;
+import dev.stator.core.wire.MetadataMessage.OwnedPartition;
+import dev.stator.core.wire.MetadataMessage.PushSplits;
+import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -19,14 +25,18 @@ import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +68,10 @@ class SplitsTest extends ShardFixture {
     }
 
     private void commitSplit() {
+        acceptSplit(3);
+    }
+
+    private void acceptSplit(long committedLsn) {
         Command split =
                 new Command.SplitOff(
                         CHILD,
@@ -79,7 +93,8 @@ class SplitsTest extends ShardFixture {
         deliver(
                 B,
                 new Message.Replication(
-                        GROUP, new GroupMessage.Accept(LED, 0, Ballot.NONE, entries, 3, 0, 1)));
+                        GROUP,
+                        new GroupMessage.Accept(LED, 0, Ballot.NONE, entries, committedLsn, 0, 1)));
         shard.flush(0);
     }
 
@@ -136,6 +151,70 @@ class SplitsTest extends ShardFixture {
         takeSent();
         deliver(B, new Message.Replication(CHILD, new GroupMessage.Prepare(LED, SPLIT_LSN)));
         assertThat(takeSentTo(B)).containsExactly(new GroupMessage.Refusal(LED, PROMISED, false));
+    }
+
+    /** Of a time in which the shard runs, and leads with the promise of B. */
+    private List<MadeSplit> announced(boolean slicesAreLost) {
+        List<MadeSplit> announced = new ArrayList<>();
+        for (long now = 0; now < TimeUnit.SECONDS.toNanos(4); now += StorageShard.TICK_NANOS) {
+            shard.onTick(now);
+            shard.onLogSynced(effects.records, now);
+            shard.flush(now);
+            List<Envelope> sent = List.copyOf(effects.sent);
+            effects.sent.clear();
+            boolean isLost =
+                    slicesAreLost
+                            && sent.stream().anyMatch(e -> e.message() instanceof ReplicasHeld);
+            for (Envelope envelope : sent) {
+                if (envelope.message() instanceof PushSplits(var splits)
+                        && !isLost
+                        && envelope.to().equals(Address.memDs(C))) {
+                    announced.addAll(splits);
+                } else if (envelope.to().node().equals(B)
+                        && envelope.message() instanceof Message.Replication(var group, var said)
+                        && group.equals(GROUP)) {
+                    follow(said, now);
+                }
+            }
+        }
+        return announced;
+    }
+
+    private void follow(GroupMessage said, long now) {
+        if (said instanceof GroupMessage.Inquiry) {
+            answer(new GroupMessage.InquiryAnswer(LED, false), now);
+        } else if (said instanceof GroupMessage.Prepare prepare) {
+            answer(new GroupMessage.Promise(prepare.ballot(), 3, LED, 0), now);
+        } else if (said instanceof GroupMessage.Accept accept) {
+            long lsn = accept.previousLsn() + accept.entries().size();
+            answer(new GroupMessage.Accepted(accept.ballot(), lsn, 0, 0, 1), now);
+        }
+    }
+
+    @Test
+    void whoeverLeadsTheParentAnnouncesItsSplitAgainAndAgain() {
+        commitSplit();
+        sync();
+        assertThat(takeSent()).noneMatch(PushSplits.class::isInstance);
+        var members = PARENT.members().stream().map(Members::describe).toList();
+        var child = new PartitionDescriptor(CHILD.value(), UPPER, CHILD.value(), members);
+
+        assertThat(announced(false))
+                .hasSizeGreaterThan(1)
+                .containsOnly(new MadeSplit(GROUP, new OwnedPartition(new TableId(1), child)));
+    }
+
+    @Test
+    void aLeaderAnnouncesASplitAsSoonAsItHasAppliedIt() {
+        acceptSplit(1);
+        assertThat(announced(true)).hasSize(1);
+    }
+
+    @Test
+    void olderMemDsNodesAreToldOfNoSplit() {
+        effects.featureLevel = FeatureLevel.SPLITS_ANNOUNCED - 1;
+        commitSplit();
+        assertThat(announced(false)).isEmpty();
     }
 
     @Test
