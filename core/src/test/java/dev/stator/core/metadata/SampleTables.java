@@ -47,13 +47,13 @@ public final class SampleTables {
         return new Member(node, Member.Role.STORAGE);
     }
 
-    /** A wanted table: no identity, no partitions. Its key is the string "pk". */
+    /** A wanted table: no identity, none of its three partitions. Its key is the string "pk". */
     public static TableDescriptor wanted(String name) {
         return new TableDescriptor(
                 new TableIdentity(ACCOUNT, name, TableId.NONE, 0),
                 TableStatus.CREATING,
                 TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S))),
-                TableSettings.of(TableSettings.Billing.provisioned(5, 5)),
+                TableSettings.of(TableSettings.Billing.provisioned(9_000, 5)),
                 List.of());
     }
 
@@ -64,7 +64,7 @@ public final class SampleTables {
                 new IndexKeySchema(List.of(new KeyAttribute(name, ScalarType.S)), List.of()),
                 new IndexProjection(ProjectionType.ALL, List.of()),
                 SecondaryIndex.State.ACTIVE,
-                Throughput.provisioned(5, 5));
+                Throughput.provisioned(9_000, 5));
     }
 
     /** An active table; its groups are numbered from a hundred times its identifier on. */

@@ -10,8 +10,8 @@ import java.util.List;
  * <ul>
  *   <li>On-demand: four, for the 12,000 read and 4,000 write units that a new on-demand table
  *       serves at once; more if the request asks for more warm throughput.
- *   <li>Provisioned: as many as the larger of the two throughputs needs, and never fewer than
- *       three, so that the leaders of even the smallest table are spread over three zones.
+ *   <li>Provisioned: as many as the larger of the two throughputs needs, and so one for a small
+ *       table.
  *   <li>Never more than {@link #MAX_COUNT}; what is missing comes from splits.
  * </ul>
  *
@@ -21,7 +21,6 @@ public final class InitialPartitions {
     public static final int READ_UNITS_EACH = 3_000;
     public static final int WRITE_UNITS_EACH = 1_000;
     public static final int ON_DEMAND_COUNT = 4;
-    public static final int MIN_PROVISIONED_COUNT = 3;
 
     /**
      * The default quota of a table, 40,000 write units, needs 40. A replication group costs its
@@ -36,7 +35,7 @@ public final class InitialPartitions {
         int atLeast =
                 switch (billing.mode()) {
                     case PAY_PER_REQUEST -> ON_DEMAND_COUNT;
-                    case PROVISIONED -> MIN_PROVISIONED_COUNT;
+                    case PROVISIONED -> 1;
                 };
         Throughput throughput = billing.throughput();
         long needed = Math.max(needed(throughput.provisioned()), needed(throughput.warm()));

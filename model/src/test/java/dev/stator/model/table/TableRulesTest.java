@@ -35,7 +35,9 @@ class TableRulesTest {
     @Test
     void aNewTableHasThePartitionsItsThroughputNeeds() {
         assertThat(InitialPartitions.count(TableSettings.Billing.onDemand(0))).isEqualTo(4);
-        assertThat(provisioned(1, 1)).isEqualTo(3);
+        assertThat(provisioned(1, 1)).isEqualTo(1);
+        assertThat(provisioned(3_000, 1_000)).isEqualTo(1);
+        assertThat(provisioned(3_000, 1_001)).isEqualTo(2);
         assertThat(provisioned(9_000, 3_000)).isEqualTo(3);
         assertThat(provisioned(9_001, 1)).isEqualTo(4);
         assertThat(provisioned(1, 40_000)).isEqualTo(40);
