@@ -33,6 +33,11 @@ final class BacklogCursor {
         awaitsRead = false;
     }
 
+    /** The member has all that was cut: what it lacks next is not compared with what it lacked. */
+    void caughtUp() {
+        wasLookedAt = false;
+    }
+
     void readBegins() {
         awaitsRead = true;
     }

@@ -327,6 +327,9 @@ final class Leadership {
             follower.rewindTo(log.baseLsn() + 1); // If it lacks what was cut it says so.
         }
         follower.backlog.end();
+        if (follower.matchLsn >= log.baseLsn()) {
+            follower.backlog.caughtUp();
+        }
         while (follower.nextLsn <= log.lastLsn()
                 && !follower.needsSnapshot
                 && follower.mayBeSent(limits)) {

@@ -127,4 +127,90 @@ class BacklogSenderTest extends OneMember {
 
         assertThat(member.snapshotsNeeded).isPositive();
     }
+
+    @Test
+    void aMemberThatGainsOnTheLogGoesOn() {
+        asksFrom(3);
+        read(2, 6);
+        write(3);
+
+        now += 7 * TIMING.stallNanos();
+        member.receive(C, confirmed(ballot, 6));
+
+        assertThat(sender().wantedBy(C)).isPresent();
+    }
+
+    @Test
+    void whatAMemberLackedBeforeItCaughtUpSaysNothingOfItsNextAbsence() {
+        asksFrom(3);
+        read(2, 10);
+        member.receive(C, confirmed(ballot, 10));
+        write(20);
+
+        now += 7 * TIMING.stallNanos();
+        asksFrom(11);
+
+        assertThat(sender().wantedBy(C)).isPresent();
+    }
+
+    @Test
+    void norDoesWhatItLackedLongAgo() {
+        asksFrom(3);
+        read(2, 4);
+        write(20);
+
+        now += 12 * TIMING.stallNanos();
+        asksFrom(5);
+
+        assertThat(sender().wantedBy(C)).isPresent();
+    }
+
+    @Test
+    void aReadThatTakesLongIsAwaited() {
+        asksFrom(3);
+        Stretch wanted = sender().wantedBy(C).orElseThrow();
+
+        tickWhileCIsHeard();
+
+        assertThat(member.takeSent(C, GroupMessage.Accept.class)).isEmpty();
+        assertThat(sender().wantedBy(C)).contains(wanted);
+    }
+
+    @Test
+    void aMessageThatWasLostIsReadAgainOnceTheMemberSaysSo() {
+        asksFrom(3);
+        read(2, 6);
+
+        tickWhileCIsHeard();
+        assertThat(member.takeSent(C, GroupMessage.Accept.class))
+                .singleElement()
+                .matches(question -> question.previousLsn() == 10);
+        asksFrom(3);
+
+        assertThat(read(2, 6)).singleElement().matches(sent -> sent.previousLsn() == 2);
+    }
+
+    private void tickWhileCIsHeard() {
+        now += TIMING.retransmitNanos();
+        PeerLink link = member.leases.link(C);
+        link.hear(link.peerIncarnation(), now);
+        member.group.onTick(now, true);
+    }
+
+    @Test
+    void aMemberThatLosesItsItemsDuringAReadIsNotSentIt() {
+        asksFrom(3);
+        member.group.onMessage(C, new GroupMessage.Unfilled(ballot), now);
+
+        assertThat(read(2, 6)).isEmpty();
+    }
+
+    @Test
+    void withoutFilesNothingIsRead() {
+        member.hasBacklog = false;
+        asksFrom(3);
+
+        assertThat(sender().wantedBy(C)).isEmpty();
+        assertThat(member.snapshotsNeeded).isPositive();
+    }
 }
