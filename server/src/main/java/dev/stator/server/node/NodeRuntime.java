@@ -351,8 +351,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
 
         @Override
-        public boolean refusesWrites() {
-            return diskIsFull();
+        public long spareBytes() {
+            return freeSpace.map(FreeSpace::spareBytes).orElse(Long.MAX_VALUE);
         }
 
         @Override

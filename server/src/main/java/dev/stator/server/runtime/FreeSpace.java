@@ -40,7 +40,7 @@ public final class FreeSpace {
     private final Gauge gauge;
     private volatile long lookedAtNanos;
     private volatile DiskSpace last = new DiskSpace(0, 0);
-    private volatile boolean low;
+    private volatile long spareBytes = Long.MAX_VALUE;
     private volatile boolean lowToFlush;
 
     FreeSpace(String name, Gauge gauge) {
@@ -55,8 +55,13 @@ public final class FreeSpace {
 
     /** Whether no more writes should be taken. */
     public boolean isLow() {
+        return spareBytes() < 0;
+    }
+
+    /** What is free beyond the room that is kept; below zero where writes are refused. */
+    public long spareBytes() {
         lookNowAndThen();
-        return low;
+        return spareBytes;
     }
 
     /** Whether a store can write what it has in memory. */
@@ -90,9 +95,10 @@ public final class FreeSpace {
         last = space;
         long reserveBytes = Math.min(RESERVE_BYTES, space.totalBytes() / RESERVED_PART);
         lowToFlush = space.freeBytes() < reserveBytes / FLUSHING_PART;
+        boolean wasLow = spareBytes < 0;
         boolean isLow = space.freeBytes() < reserveBytes;
-        if (isLow != low) {
-            low = isLow;
+        spareBytes = space.freeBytes() - reserveBytes;
+        if (isLow != wasLow) {
             if (isLow) {
                 LOG.error(
                         "the disk of {} is full ({} MiB are free, which are kept for what was"

@@ -118,9 +118,9 @@ public final class StoreLoop implements AutoCloseable {
             return true;
         }
 
-        /** Whether clients' writes are refused for want of room. */
-        default boolean refusesWrites() {
-            return false;
+        /** See {@link FreeSpace#spareBytes}. */
+        default long spareBytes() {
+            return Long.MAX_VALUE;
         }
 
         /**
@@ -590,12 +590,12 @@ public final class StoreLoop implements AutoCloseable {
     private void tidy() throws IOException {
         Set<Long> hosted = store.appliedPositions().keySet();
         long now = System.currentTimeMillis();
+        backlog.tidy(now, listener.spareBytes()); // First: the others may wait for its room.
         if (listener.hasRoomToFlush()) {
             changes.tidy(now, hosted::contains);
         } else {
             changes.deleteOld(now, hosted::contains);
         }
-        backlog.tidy(now, listener.refusesWrites());
     }
 
     private static boolean isWhole(Collection<StorePosition> positions) {

@@ -89,9 +89,13 @@ class StoreLoopTest {
     }
 
     private StoreLoop loop(SlowDisk disk, long gatherNanosMax, ChangeLog changes) {
+        return loop(stores(disk, changes), gatherNanosMax);
+    }
+
+    private StoreLoop loop(StoreLoop.Stores stores, long gatherNanosMax) {
         return new StoreLoop(
                 "store",
-                stores(disk, changes),
+                stores,
                 gatherNanosMax,
                 new StoreLoop.Listener() {
                     @Override
@@ -107,6 +111,11 @@ class StoreLoopTest {
                     @Override
                     public boolean hasRoomToFlush() {
                         return hasRoom;
+                    }
+
+                    @Override
+                    public long spareBytes() {
+                        return hasRoom ? Long.MAX_VALUE : -1;
                     }
 
                     @Override
@@ -206,6 +215,22 @@ class StoreLoopTest {
             hasRoom = false;
             other.flushes.release(1_000);
             await().atMost(Duration.ofSeconds(60)).until(() -> changes.status().files() == 0);
+        }
+    }
+
+    @Test
+    void soDoAllBacklogs() throws Exception {
+        SlowDisk other = new SlowDisk();
+        StoreLoop.Stores stores = stores(other, changes());
+        GroupId group = new GroupId(GROUP);
+        stores.backlog().keep(group, List.of(ENTRY), System.currentTimeMillis());
+        try (StoreLoop full = loop(stores, 0)) {
+            full.start();
+            full.flush(() -> {});
+            other.begun.acquire();
+            hasRoom = false;
+            other.flushes.release(1_000);
+            await().atMost(Duration.ofSeconds(60)).until(() -> !stores.backlog().has(group));
         }
     }
 

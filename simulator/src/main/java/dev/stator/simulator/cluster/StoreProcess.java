@@ -226,7 +226,7 @@ final class StoreProcess {
             process.changes().flush();
             process.changes().tidy(process.node().wallClockMillis(), lsns::containsKey);
             if (process.backlog().isPresent()) {
-                process.backlog().get().tidy(process.node().wallClockMillis(), false);
+                process.backlog().get().tidy(process.node().wallClockMillis(), Long.MAX_VALUE);
             }
         } catch (IOException e) {
             process.ioFailed(e);

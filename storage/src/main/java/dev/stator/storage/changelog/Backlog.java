@@ -2,6 +2,7 @@ package dev.stator.storage.changelog;
 
 import dev.stator.core.node.ShardPort;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.disk.Disk;
 import java.io.IOException;
@@ -21,8 +22,13 @@ import java.util.function.Consumer;
  * <p>Entries are kept and read by any thread; {@link #tidy} and {@link #close} have one owner.
  */
 public final class Backlog implements AutoCloseable {
-    /** Of entries that wait in memory for the next {@link #tidy}. */
-    static final long UNFLUSHED_BYTES_MAX = 128L << 20;
+    /**
+     * Of entries that wait in memory for the next {@link #tidy}. They come out of the logs, all of
+     * which may be cut at once; and these are cut no further than the store has flushed.
+     */
+    static final long UNFLUSHED_BYTES_MAX = 2 * Limits.DEFAULT.allLogsBytes();
+
+    private static final String GIVEN_UP = "the backlog of members is given up: ";
 
     private final ChangeLog files;
     private final ChangeLog streams;
@@ -57,7 +63,14 @@ public final class Backlog implements AutoCloseable {
         UUID node = streams.node();
         // No record of one series has the checksum of a record of the other.
         UUID series = new UUID(~node.getMostSignificantBits(), node.getLeastSignificantBits());
-        ChangeLog files = ChangeLog.open(disk, series, options, onLoss);
+        ChangeLog files;
+        try {
+            files = ChangeLog.open(disk, series, options, onLoss);
+        } catch (IOException e) {
+            onLoss.accept(GIVEN_UP + e.getMessage());
+            new ChangeFiles(disk).deleteAll();
+            files = ChangeLog.open(disk, series, options, onLoss);
+        }
         if (!files.isComplete()) {
             files.discard();
         }
@@ -91,10 +104,13 @@ public final class Backlog implements AutoCloseable {
     /**
      * Writes what was taken, and deletes what is old or beyond the budget.
      *
+     * @param spareBytes what the disk has free beyond the room that it keeps for log and store;
+     *     below zero where it is full
      * @throws IOException where files cannot even be deleted
      */
-    public void tidy(long nowMillis, boolean diskIsFull) throws IOException {
+    public void tidy(long nowMillis, long spareBytes) throws IOException {
         long flushedBytes = unflushedBytes.get();
+        boolean diskIsFull = spareBytes < 2 * flushedBytes; // A file is sealed by a copy.
         if (diskIsFull) {
             files.discard();
         } else {
@@ -103,7 +119,7 @@ public final class Backlog implements AutoCloseable {
                 files.tidy(nowMillis, _ -> false);
                 files.shrinkTo(streams.roomBytes());
             } catch (IOException e) {
-                onLoss.accept("the backlog of members is given up: " + e.getMessage());
+                onLoss.accept(GIVEN_UP + e.getMessage());
                 files.discard();
             }
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.node.ShardPort;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
@@ -58,7 +59,7 @@ class BacklogTest {
 
     private void keep(long first, long last) throws IOException {
         assertThat(backlog.keep(GROUP, entries(first, last), 0)).isTrue();
-        backlog.tidy(0, false);
+        backlog.tidy(0, Long.MAX_VALUE);
     }
 
     private List<Long> kept() {
@@ -74,7 +75,7 @@ class BacklogTest {
         backlog = Backlog.open(disk, streams, losses::add);
         assertThat(kept()).containsExactly(1L, 2L, 3L);
 
-        backlog.tidy(ShardPort.BACKLOG_KEPT.toMillis(), false);
+        backlog.tidy(ShardPort.BACKLOG_KEPT.toMillis(), Long.MAX_VALUE);
 
         assertThat(backlog.has(GROUP)).isFalse();
         assertThat(disk.list()).isEmpty();
@@ -96,7 +97,7 @@ class BacklogTest {
         entries(1, 40).forEach(entry -> streams.give(new GroupId(8), entry, 0));
         streams.flush();
         streams.tidy(0, _ -> true);
-        backlog.tidy(0, false);
+        backlog.tidy(0, Long.MAX_VALUE);
 
         assertThat(kept()).hasSize(30).startsWith(31L);
         assertThat(backlog.sizeBytes() + streams.status().bytes()).isLessThan(BUDGET_BYTES);
@@ -107,10 +108,59 @@ class BacklogTest {
     void aFullDiskGetsAllItsRoomBack() throws IOException {
         keep(1, 30);
 
-        backlog.tidy(0, true);
+        backlog.tidy(0, -1);
 
         assertThat(disk.list()).isEmpty();
         assertThat(backlog.keep(GROUP, entries(31, 31), 0)).isFalse();
+    }
+
+    @Test
+    void nothingIsWrittenIntoTheRoomThatLogAndStoreNeed() throws IOException {
+        backlog.keep(GROUP, entries(1, 30), 0);
+
+        backlog.tidy(0, 40_000);
+
+        assertThat(disk.list()).isEmpty();
+        assertThat(backlog.has(GROUP)).isFalse();
+    }
+
+    @Test
+    void whatWasWrittenCountsOnce() throws IOException {
+        keep(1, 30);
+        keep(31, 60);
+
+        assertThat(backlog.keep(GROUP, entries(61, 70), 0)).isTrue();
+    }
+
+    /** A file that is not the newest would have to be sealed. */
+    @Test
+    void aStartAfterACrashNeedsNoRoom() throws IOException {
+        keep(1, 3);
+        disk.create(new ChangeFile.Name(2, false).toString()).close();
+        fails = true;
+
+        backlog = Backlog.open(disk, streams, losses::add);
+
+        assertThat(losses).singleElement().asString().contains("No space left");
+        assertThat(disk.list()).isEmpty();
+    }
+
+    /** Logs that are written evenly reach their bounds between the same two flushes. */
+    @Test
+    void allLogsOfANodeMayBeCutAtOnce() throws IOException {
+        var options = ChangeLogOptions.keeping(ChangeLogOptions.RETENTION_MILLIS, 1L << 30);
+        var roomy = ChangeLog.open(new MemoryDisk(), new UUID(1, 2), options, losses::add);
+        backlog = Backlog.open(disk, roomy, losses::add);
+        List<LogEntry> log =
+                List.of(new LogEntry(1, Ballot.NONE, LogEntry.Kind.COMMAND, new byte[1 << 20]));
+
+        long takenBytes = 0;
+        for (long group = 2; backlog.keep(new GroupId(group), log, 0); group++) {
+            takenBytes += LogEntry.sizeBytes(log);
+        }
+
+        assertThat(takenBytes)
+                .isBetween(Limits.DEFAULT.allLogsBytes(), Backlog.UNFLUSHED_BYTES_MAX);
     }
 
     @Test
