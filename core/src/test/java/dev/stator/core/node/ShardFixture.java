@@ -1,5 +1,7 @@
 package dev.stator.core.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
@@ -15,6 +17,7 @@ import dev.stator.replication.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A shard of node A, with effects that a test looks at, and what tests of shards have in common.
@@ -78,6 +81,7 @@ abstract class ShardFixture {
     Ballot lead() {
         long now = 0;
         while (!shard.status(now).getFirst().leads()) {
+            assertThat(now).as("time without success").isLessThan(TimeUnit.MINUTES.toNanos(1));
             now += Timing.DEFAULT.staggerNanos();
             shard.onTick(now);
             for (GroupMessage message : takeSentTo(B)) {

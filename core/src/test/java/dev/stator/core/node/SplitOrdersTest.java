@@ -11,6 +11,7 @@ import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
@@ -135,6 +136,32 @@ class SplitOrdersTest extends ShardFixture {
 
         holdAll(C);
         assertThat(isSplitProposed()).isTrue();
+    }
+
+    @Test
+    void noSplitIsMadeWhileAMemberLacksItsItems() {
+        deliver(C, new Message.Replication(GROUP, new GroupMessage.Unfilled(led)));
+
+        orderSplit();
+
+        assertThat(isSplitProposed()).isFalse();
+    }
+
+    /** Its receiver would count as a second store, and lack the child's keys. */
+    @Test
+    void theParentSendsNoSnapshotWhileOnlyItsLogHasTheChildTwice() {
+        orderSplit();
+        shard.onLogSynced(effects.records, 0);
+        answer(new GroupMessage.Accepted(led, lastLsn(), 0, 0, 1), 0);
+        shard.flush(0);
+        shard.onLogSynced(effects.records, 0);
+        shard.flush(0);
+        assertThat(shard.status(0)).hasSize(2);
+
+        deliver(C, new Message.Replication(GROUP, new GroupMessage.Unfilled(led)));
+
+        assertThat(effects.sent)
+                .noneMatch(sent -> sent.message() instanceof SnapshotMessage.SnapshotOffer);
     }
 
     /** Else a change by the parent could reach the index after a later one by the child. */

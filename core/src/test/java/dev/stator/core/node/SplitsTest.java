@@ -12,6 +12,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.MadeSplit;
 import dev.stator.core.wire.MetadataMessage.OwnedPartition;
@@ -244,6 +245,92 @@ class SplitsTest extends ShardFixture {
         commitSplit();
         assertThat(deleted(UPPER_KEY)).as("nobody here is to have it now").isTrue();
         assertThat(deleted(LOWER_KEY)).isFalse();
+    }
+
+    @Test
+    void aChildTakesNoSnapshotWhileItsItemsAreOnTheirWayFromItsParent() {
+        commitSplit();
+        sync();
+
+        beginSnapshot(CHILD, 1, SplitHistory.NONE);
+
+        assertThat(takeSent()).contains(new SnapshotMessage.SnapshotRefused(CHILD, 1));
+    }
+
+    @Test
+    void aChildIsNotWholeByAnEarlierWriteNorByOneToALostStore() {
+        commitSplit();
+        sync();
+
+        shard.onStoreApplied(CHILD, 0, 0);
+        shard.onStoreLost(0);
+        shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
+
+        assertThat(child().whole()).isFalse();
+    }
+
+    @Test
+    void aSplitIsFlushedSoonAndOnce() {
+        commitSplit();
+        sync();
+        assertThat(effects.flushes).isEmpty();
+
+        shard.flush(1_000_000_000);
+        shard.flush(2_000_000_000);
+
+        assertThat(effects.flushes).hasSize(1);
+    }
+
+    /** The parent was away, and comes to the split long after the others. */
+    @Test
+    void aChildWhoseLogIsCutAboveTheSplitGetsNoItemsFromIt() {
+        deliver(C, new SplitMessage.HostChild(SPLIT_OFF, SPLIT_LSN));
+        long lsn = SPLIT_LSN + 1;
+        var start = List.of(new LogEntry(lsn, LED, LogEntry.Kind.BALLOT_START, new byte[0]));
+        var accept = new GroupMessage.Accept(LED, SPLIT_LSN, Ballot.NONE, start, lsn, lsn, 1);
+        deliver(B, new Message.Replication(CHILD, accept));
+        sync();
+
+        commitSplit();
+
+        assertThat(effects.batches).noneMatch(batch -> batch.child().isPresent());
+        assertThat(deleted(UPPER_KEY)).isTrue();
+    }
+
+    @Test
+    void aChildOfTheChildWaitsForBothSplits() {
+        GroupId grandchild = new GroupId(39);
+        KeyRange last = KeyRange.segment(3, 4);
+        var descriptor = new ReplicaDescriptor(grandchild, 1, last, PARENT.members());
+        deliver(C, new SplitMessage.HostChild(descriptor, 9));
+        commitSplit();
+        sync();
+
+        beginSnapshot(grandchild, 1, SplitHistory.NONE);
+        shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
+        beginSnapshot(grandchild, 2, SplitHistory.NONE);
+
+        assertThat(takeSent())
+                .contains(
+                        new SnapshotMessage.SnapshotRefused(grandchild, 1),
+                        new SnapshotMessage.SnapshotRefused(grandchild, 2));
+        assertThat(deleted(StoreKey.of(1, last.from()))).isFalse();
+    }
+
+    @Test
+    void aChildDoesNotJoinWhileItsParentHasItsItems() {
+        deliver(C, new MembershipMessage.JoinGroup(SPLIT_OFF));
+
+        assertThat(shard.hosts(CHILD)).isFalse();
+    }
+
+    @Test
+    void onlyAFirstMemberOfAChildBeginsAtTheSplit() {
+        var ofOthers = SPLIT_OFF.withMembers(replica(B, C).members());
+
+        deliver(C, new SplitMessage.HostChild(ofOthers, SPLIT_LSN));
+
+        assertThat(shard.hosts(CHILD)).isFalse();
     }
 
     @Test

@@ -1,0 +1,174 @@
+package dev.stator.core.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.EncodedCommand;
+import dev.stator.core.wire.Message;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A follows B, and does not hear C. */
+class BacklogsTest extends ShardFixture {
+    private static final Ballot LED = new Ballot(3, B);
+    private static final byte[] PLAIN =
+            CommandCodec.encode(
+                    new Command.Changes(List.of(new Command.Change.Delete(PlacementKey.FIRST, 1))));
+
+    private long lastLsn;
+    private long nowNanos;
+
+    @BeforeEach
+    void follow() {
+        effects.backlogHasRoom = true;
+        shard.start(Map.of(), 0);
+        shard.host(replica(B, A, C));
+    }
+
+    /** One more entry is committed, flushed and cut. */
+    private LogEntry cut(byte[] command) {
+        LogEntry entry = new LogEntry(++lastLsn, LED, LogEntry.Kind.COMMAND, command);
+        Ballot previous = lastLsn == 1 ? Ballot.NONE : LED;
+        answer(
+                new GroupMessage.Accept(
+                        LED, lastLsn - 1, previous, List.of(entry), lastLsn, lastLsn, 1),
+                nowNanos);
+        shard.onLogSynced(effects.records, nowNanos);
+        shard.onStoreApplied(GROUP, lastLsn, nowNanos);
+        shard.onStoreFlushed(Map.of(GROUP.value(), lastLsn), nowNanos);
+        assertThat(shard.status(nowNanos).getFirst().baseLsn()).isEqualTo(lastLsn);
+        return entry;
+    }
+
+    private void hear(NodeId... nodes) {
+        for (NodeId node : nodes) {
+            deliver(node, new Message.BetweenNodes(new NodeMessage.Heartbeat(1, 1, 0, List.of())));
+        }
+    }
+
+    private List<Long> kept() {
+        return effects.backlog.stream()
+                .filter(entry -> entry.kind() == LogEntry.Kind.COMMAND)
+                .map(LogEntry::lsn)
+                .toList();
+    }
+
+    private static byte[] tracked(Optional<Command.StreamRecord> record) {
+        return CommandCodec.encode(
+                new Command.TrackedChange(
+                        EncodedCommand.of(PLAIN), record, Command.ExpiryMove.NONE));
+    }
+
+    @Test
+    void nothingIsKeptWhileAllMembersAreHeard() {
+        hear(B, C);
+
+        cut(PLAIN);
+
+        assertThat(effects.backlog).isEmpty();
+    }
+
+    @Test
+    void whatAStreamTellsOfIsLeftOut() {
+        cut(PLAIN);
+        cut(tracked(Optional.of(new Command.StreamRecord(Optional.empty(), false))));
+        cut(tracked(Optional.empty()));
+
+        assertThat(kept()).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aReplicaWithoutItemsKeepsNothing() {
+        shard.onStoreLost(0);
+
+        cut(PLAIN);
+
+        assertThat(effects.backlog).isEmpty();
+    }
+
+    @Test
+    void aBacklogWithAGapIsGivenUpUntilNobodyLacksAnything() {
+        effects.backlogHasRoom = false;
+        cut(PLAIN);
+        effects.backlogHasRoom = true;
+        cut(PLAIN);
+        hear(B, C);
+        cut(PLAIN);
+
+        nowNanos += 2 * shard.timing().leaseNanos();
+        cut(PLAIN);
+
+        assertThat(kept()).containsExactly(4L);
+    }
+
+    @Test
+    void soIsOneWhoseBeginningIsDeleted() {
+        cut(PLAIN);
+        nowNanos += ShardPort.BACKLOG_KEPT.toNanos() - 1;
+        cut(PLAIN);
+        nowNanos++;
+        cut(PLAIN);
+
+        assertThat(kept()).containsExactly(1L, 2L);
+    }
+
+    private void cAsksFrom(Ballot led, long lsn) {
+        deliver(C, new Message.Replication(GROUP, new GroupMessage.Behind(led, lsn, 0)));
+    }
+
+    private void completeRead() {
+        effects.sent.clear();
+        effects.backlogReads.removeFirst().run();
+        effects.logReads.removeFirst().accept(0);
+    }
+
+    @Test
+    void asLeaderItSendsThemBehindTheBallotThatPrecedesThemAsOftenAsItIsAsked() {
+        cut(PLAIN);
+        effects.backlog.clear();
+        LogEntry lacked = cut(PLAIN);
+        Ballot led = lead();
+
+        for (int i = 0; i <= Backlogs.READS_MAX; i++) {
+            cAsksFrom(led, 2);
+            completeRead();
+
+            assertThat(takeSentTo(C))
+                    .containsExactly(
+                            new GroupMessage.Accept(led, 1, LED, List.of(lacked), 2, 2, 1));
+        }
+    }
+
+    @Test
+    void oneThatWasGivenUpIsNotRead() {
+        cut(PLAIN);
+        effects.backlogHasRoom = false;
+        cut(PLAIN);
+
+        cAsksFrom(lead(), 1);
+
+        assertThat(effects.backlogReads).isEmpty();
+        assertThat(effects.views).hasSize(1);
+    }
+
+    @Test
+    void aReadThatOutlastsTheLeadershipSendsNothing() {
+        cut(PLAIN);
+        cAsksFrom(lead(), 1);
+        shard.resignAll(0);
+
+        completeRead();
+
+        assertThat(effects.sent).isEmpty();
+    }
+}
