@@ -258,11 +258,22 @@ class SplitsTest extends ShardFixture {
     }
 
     @Test
-    void aChildIsNotWholeByAnEarlierWriteNorByOneToALostStore() {
+    void aChildWaitsForTheWriteOfItsSplit() {
         commitSplit();
         sync();
 
         shard.onStoreApplied(CHILD, 0, 0);
+        assertThat(child().whole()).isFalse();
+
+        shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
+        assertThat(child().whole()).isTrue();
+    }
+
+    @Test
+    void aChildIsNotWholeByAWriteToALostStore() {
+        commitSplit();
+        sync();
+
         shard.onStoreLost(0);
         shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
 
