@@ -49,6 +49,9 @@ public final class FeatureLevel {
     /** No item and no message to or from MemDS holds all partitions of a table. */
     public static final int PARTITIONS_APART = 6;
 
+    /** Nodes that form a cluster choose its number of shards. */
+    public static final int SHARDS_CHOSEN = 7;
+
     /** All nodes name their authority when they connect, so a node answers nobody who does not. */
     public static final int SILENT_PORT = 7;
 

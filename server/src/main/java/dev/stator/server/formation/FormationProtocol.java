@@ -23,6 +23,10 @@ import java.util.UUID;
  * that moment; a directory that was emptied since then has another identity and takes no genesis
  * that lists the old one. So no two nodes ever belong to different beginnings of one list, and a
  * node that lost its disk does not come back as if nothing had happened.
+ *
+ * <p>The cluster gets the smallest number of shards that any node offers. Each node offers no more
+ * than it has heard. An earlier version offers one and reads no other offer, so it can read the
+ * hellos of every node that has heard it.
  */
 public final class FormationProtocol {
     /** Where the effects go; none may call back. */
@@ -44,6 +48,7 @@ public final class FormationProtocol {
     private final Map<String, String> zones;
     private final String nodeList;
     private final NodeRoles roles;
+    private final int shards;
     private final UUID freshClusterId;
     private final Port port;
     private final Map<String, Hello> heard = new LinkedHashMap<>();
@@ -56,13 +61,15 @@ public final class FormationProtocol {
      * @param zones of all nodes by name, in the order of the list
      * @param nodeList the list as one line, to be compared with the others'
      * @param roles of this node
+     * @param shards the most that it wants each node to have
      */
     public record Place(
             String name,
             NodeId node,
             Map<String, String> zones,
             String nodeList,
-            NodeRoles roles) {}
+            NodeRoles roles,
+            int shards) {}
 
     /**
      * Begins.
@@ -78,6 +85,7 @@ public final class FormationProtocol {
         this.names = List.copyOf(zones.keySet());
         this.nodeList = place.nodeList();
         this.roles = place.roles();
+        this.shards = place.shards();
         this.genesis = genesis;
         this.freshClusterId = freshClusterId;
         this.port = port;
@@ -102,7 +110,13 @@ public final class FormationProtocol {
     private Hello hello(String to, boolean answered) {
         Hello last = heard.get(to);
         NodeId receiver = last == null ? NOBODY : last.node();
-        return new Hello(name, node, receiver, nodeList, genesis, answered, roles);
+        return new Hello(name, node, receiver, nodeList, genesis, answered, roles, shards());
+    }
+
+    private int shards() {
+        return genesis.map(Genesis::shards)
+                .orElseGet(() ->
+                        heard.values().stream().mapToInt(Hello::shards).reduce(shards, Math::min));
     }
 
     public void onHello(Hello hello) {
@@ -177,7 +191,7 @@ public final class FormationProtocol {
                             hello == null ? node : hello.node(),
                             hello == null ? roles : hello.roles()));
         }
-        write(new Genesis(freshClusterId, FirstMembers.ordered(members)));
+        write(new Genesis(freshClusterId, FirstMembers.ordered(members), shards()));
     }
 
     private void write(Genesis chosen) {

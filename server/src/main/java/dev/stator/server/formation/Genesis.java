@@ -5,6 +5,7 @@ import dev.stator.core.wire.NodeRoles;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +18,16 @@ import java.util.UUID;
  *
  * @param members in the order of the configuration, but for those that begin the system group: they
  *     come first
+ * @param shards of each node, also of those that join; the embedded cluster chooses at each start
  */
-public record Genesis(UUID clusterId, List<Founder> members) {
+public record Genesis(UUID clusterId, List<Founder> members, int shards) {
     private static final int VERSION = 1;
 
     /** Where not all members have all roles; earlier versions do not read it. */
     private static final int VERSION_WITH_ROLES = 2;
+
+    /** With the roles, where nodes have more than one shard. */
+    private static final int VERSION_WITH_SHARDS = 3;
 
     private static final int FOUNDER_BYTES_MIN = 18;
 
@@ -81,7 +86,9 @@ public record Genesis(UUID clusterId, List<Founder> members) {
     void write(BinaryWriter out) {
         boolean haveAllRoles =
                 members.stream().allMatch(member -> member.roles().equals(NodeRoles.ALL));
-        out.writeByte(haveAllRoles ? VERSION : VERSION_WITH_ROLES);
+        int version =
+                shards > 1 ? VERSION_WITH_SHARDS : haveAllRoles ? VERSION : VERSION_WITH_ROLES;
+        out.writeByte(version);
         out.writeFixed64(clusterId.getMostSignificantBits());
         out.writeFixed64(clusterId.getLeastSignificantBits());
         out.writeVarint(members.size());
@@ -90,9 +97,12 @@ public record Genesis(UUID clusterId, List<Founder> members) {
             out.writeString(member.zone());
             out.writeFixed64(member.node().high());
             out.writeFixed64(member.node().low());
-            if (!haveAllRoles) {
+            if (version >= VERSION_WITH_ROLES) {
                 out.writeByte(member.roles().code());
             }
+        }
+        if (version >= VERSION_WITH_SHARDS) {
+            out.writeByte(shards);
         }
     }
 
@@ -110,7 +120,7 @@ public record Genesis(UUID clusterId, List<Founder> members) {
 
     static Genesis read(BinaryReader in) {
         int version = in.readByte();
-        if (version != VERSION && version != VERSION_WITH_ROLES) {
+        if (version < VERSION || version > VERSION_WITH_SHARDS) {
             throw new MalformedEncodingException(
                     "unknown version of a cluster's beginning: " + version);
         }
@@ -124,6 +134,14 @@ public record Genesis(UUID clusterId, List<Founder> members) {
             NodeRoles roles = version == VERSION ? NodeRoles.ALL : NodeRoles.ofCode(in.readByte());
             members.add(new Founder(name, zone, node, roles));
         }
-        return new Genesis(id, members);
+        return new Genesis(id, members, version >= VERSION_WITH_SHARDS ? readShards(in) : 1);
+    }
+
+    static int readShards(BinaryReader in) {
+        int shards = in.readByte();
+        if (shards < 1 || GroupId.SHARDS_MAX % shards != 0) {
+            throw new MalformedEncodingException("no number of shards: " + shards);
+        }
+        return shards;
     }
 }

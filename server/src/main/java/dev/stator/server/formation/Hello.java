@@ -15,6 +15,7 @@ import java.util.Optional;
  *     everywhere
  * @param answered whether an answer is wanted
  * @param roles of the sender
+ * @param shards the most that the sender wants each node to have
  */
 public record Hello(
         String name,
@@ -23,16 +24,23 @@ public record Hello(
         String nodeList,
         Optional<Genesis> genesis,
         boolean answered,
-        NodeRoles roles) {
+        NodeRoles roles,
+        int shards) {
     private static final int VERSION = 1;
 
     /** Of a sender that has not all roles; earlier versions do not read it. */
     private static final int VERSION_WITH_ROLES = 2;
 
+    /** With the roles, of a sender that offers more than one shard. */
+    private static final int VERSION_WITH_SHARDS = 3;
+
     public byte[] encode() {
         BinaryWriter out = new BinaryWriter();
-        boolean hasAllRoles = roles.equals(NodeRoles.ALL);
-        out.writeByte(hasAllRoles ? VERSION : VERSION_WITH_ROLES);
+        int version =
+                shards > 1
+                        ? VERSION_WITH_SHARDS
+                        : roles.equals(NodeRoles.ALL) ? VERSION : VERSION_WITH_ROLES;
+        out.writeByte(version);
         out.writeString(name);
         out.writeFixed64(node.high());
         out.writeFixed64(node.low());
@@ -42,8 +50,11 @@ public record Hello(
         out.writeBoolean(answered);
         out.writeBoolean(genesis.isPresent());
         genesis.ifPresent(known -> known.write(out));
-        if (!hasAllRoles) {
+        if (version >= VERSION_WITH_ROLES) {
             out.writeByte(roles.code());
+        }
+        if (version >= VERSION_WITH_SHARDS) {
+            out.writeByte(shards);
         }
         return out.toByteArray();
     }
@@ -62,7 +73,7 @@ public record Hello(
     public static Hello decode(byte[] bytes) {
         BinaryReader in = new BinaryReader(bytes);
         int version = in.readByte();
-        if (version != VERSION && version != VERSION_WITH_ROLES) {
+        if (version < VERSION || version > VERSION_WITH_SHARDS) {
             throw new MalformedEncodingException("unknown version of a hello: " + version);
         }
         String name = in.readString();
@@ -73,7 +84,8 @@ public record Hello(
         Optional<Genesis> genesis =
                 in.readBoolean() ? Optional.of(Genesis.read(in)) : Optional.empty();
         NodeRoles roles = version == VERSION ? NodeRoles.ALL : NodeRoles.ofCode(in.readByte());
+        int shards = version >= VERSION_WITH_SHARDS ? Genesis.readShards(in) : 1;
         in.expectEnd();
-        return new Hello(name, node, receiver, nodeList, genesis, answered, roles);
+        return new Hello(name, node, receiver, nodeList, genesis, answered, roles, shards);
     }
 }

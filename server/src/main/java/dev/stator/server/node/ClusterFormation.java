@@ -59,7 +59,11 @@ final class ClusterFormation {
     private Optional<Genesis> toPersist = Optional.empty();
     private Optional<String> refusal = Optional.empty();
 
-    ClusterFormation(NodeConfig config, NodeFiles files, HelloSender sender) throws IOException {
+    /**
+     * @param shards the most that this node wants a new cluster to have
+     */
+    ClusterFormation(NodeConfig config, NodeFiles files, HelloSender sender, int shards)
+            throws IOException {
         this.config = config;
         this.self = files.nodeId();
         this.sender = sender;
@@ -79,7 +83,12 @@ final class ClusterFormation {
         this.protocol =
                 new FormationProtocol(
                         new FormationProtocol.Place(
-                                config.name(), self, zones, list.toString(), config.self().roles()),
+                                config.name(),
+                                self,
+                                zones,
+                                list.toString(),
+                                config.self().roles(),
+                                shards),
                         file.read().map(Genesis::decode),
                         UUID.randomUUID(),
                         new Port());
@@ -141,7 +150,11 @@ final class ClusterFormation {
             toPersist = Optional.empty();
             file.replace(genesis.encode());
             protocol.onPersisted(genesis);
-            LOG.info("node {} belongs to cluster {}", config.name(), genesis.clusterId());
+            LOG.info(
+                    "node {} belongs to cluster {}; shards of each node: {}",
+                    config.name(),
+                    genesis.clusterId(),
+                    genesis.shards());
         }
     }
 

@@ -20,13 +20,13 @@ public final class ClusterLauncher implements ServerLauncher {
     @Override
     public RunningServer start(NodeConfig config) throws StartException, InterruptedException {
         checkProperties();
-        return new NodeProcess(config);
+        return new NodeProcess(config, Runtime.getRuntime().availableProcessors());
     }
 
     /** Before anything is opened. */
     private static void checkProperties() throws StartException {
         try {
-            ShardCount.ofNode();
+            ShardCount.checkProperty();
             SplitProperties.limits();
             StreamProperties.periods();
         } catch (IllegalArgumentException e) {

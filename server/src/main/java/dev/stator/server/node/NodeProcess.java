@@ -50,11 +50,12 @@ import org.slf4j.LoggerFactory;
 /** One node of a cluster of processes: this process. */
 final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
-    private final int shards = ShardCount.ofNode();
+
     private static final int RPC_LOOPS = 1;
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
     private final NodeConfig config;
+    private final int processors;
     private final NodeSecurity security;
     private final WallClocks clocks = new WallClocks();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -72,7 +73,8 @@ final class NodeProcess implements RunningServer {
     private final ClientListener http;
     private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
 
-    NodeProcess(NodeConfig config) throws StartException, InterruptedException {
+    NodeProcess(NodeConfig config, int processors) throws StartException, InterruptedException {
+        this.processors = processors;
         this.config = config;
         this.security = NodeSecurity.start(config);
         parts.push(security);
@@ -94,6 +96,7 @@ final class NodeProcess implements RunningServer {
         parts.push(rpc);
         ClusterFormation formation = formation(files, rpc, group);
         Genesis genesis = formation.await(rpc);
+        int shards = ShardCount.ofNode(genesis);
         NodeId self = files.nodeId();
         KnownNodes nodes = KnownNodes.open(files.disk(), genesis);
         nodes.checkPlaceOf(config, self);
@@ -146,8 +149,7 @@ final class NodeProcess implements RunningServer {
         rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
         runtime.start();
         ClusterNode place = ClusterJoin.self(config, files).inRack(config.self().rack());
-        OwnEntry announced = new OwnEntry(place, nodes, levels::inForce, controlPlane);
-        parts.push(announced.startIn(group.next()));
+        parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
         ClientListener server =
                 ClientListener.start(
                         config.self().http(),
@@ -166,7 +168,7 @@ final class NodeProcess implements RunningServer {
         if (config.whenEmpty().mayJoin() && ClusterJoin.isNeeded(config, files)) {
             new ClusterJoin(config, files, hellos).run(rpc);
         }
-        return new ClusterFormation(config, files, hellos);
+        return new ClusterFormation(config, files, hellos, ShardCount.offered(config, processors));
     }
 
     private NodeRuntime runtime(
@@ -177,7 +179,7 @@ final class NodeProcess implements RunningServer {
                                 config.name(),
                                 files.nodeId(),
                                 genesis.nodes(),
-                                shards,
+                                ShardCount.ofNode(genesis),
                                 Timing.DEFAULT,
                                 new RouterCaches(
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS))

@@ -267,7 +267,7 @@ final class ZoneDirectories {
     private Genesis newGenesis() {
         List<Genesis.Founder> members = new ArrayList<>();
         files.forEach((zone, node) -> members.add(new Genesis.Founder(zone, zone, node.nodeId())));
-        return new Genesis(UUID.randomUUID(), members);
+        return new Genesis(UUID.randomUUID(), members, 1);
     }
 
     /** Empty also where it is damaged: it never changes, and others have it. */

@@ -1,11 +1,14 @@
 package dev.stator.server.formation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +18,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FormationProtocolTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
@@ -32,6 +37,13 @@ class FormationProtocolTest {
         final List<Runnable> writes = new ArrayList<>();
         final List<String> refusals = new ArrayList<>();
         final Map<String, NodeRoles> roles;
+
+        /** What each offers; one where nothing is said. */
+        final Map<String, Integer> shards = new LinkedHashMap<>();
+
+        /** Nodes of a version that reads no offer of shards. */
+        final Set<String> earlier = new LinkedHashSet<>();
+
         long ids;
 
         Nodes(long seed) {
@@ -61,6 +73,9 @@ class FormationProtocolTest {
                     new FormationProtocol.Port() {
                         @Override
                         public void send(String to, Hello hello) {
+                            if (earlier.contains(to) && hello.encode()[0] > 2) {
+                                return;
+                            }
                             Hello carried = Hello.decode(hello.encode());
                             pending.add(() -> {
                                 FormationProtocol target = running.get(to);
@@ -88,7 +103,8 @@ class FormationProtocolTest {
                                     id,
                                     zones,
                                     "the list",
-                                    roles.getOrDefault(name, NodeRoles.ALL)),
+                                    roles.getOrDefault(name, NodeRoles.ALL),
+                                    shards.getOrDefault(name, 1)),
                             Optional.ofNullable(disks.get(name)),
                             new UUID(++ids, 0),
                             port));
@@ -197,6 +213,56 @@ class FormationProtocolTest {
                         assertThat(genesis.members())
                                 .extracting(Genesis.Founder::roles)
                                 .containsExactly(NodeRoles.ALL, storage, NodeRoles.ALL));
+    }
+
+    private static Collection<Genesis> formed(Nodes nodes, Map<String, Integer> offers) {
+        nodes.shards.putAll(offers);
+        NAMES.forEach(nodes::start);
+        for (int i = 0; i < 5_000 && nodes.disks.size() < 3; i++) {
+            nodes.step();
+        }
+        assertThat(nodes.disks).hasSize(3);
+        return nodes.disks.values();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "c"})
+    void theSmallestMachineDecidesOnTheShards(String smallest) {
+        for (long seed = 0; seed < 50; seed++) {
+            Map<String, Integer> offers = new LinkedHashMap<>(Map.of("a", 16, "b", 8, "c", 16));
+            offers.put(smallest, 4);
+            assertThat(formed(new Nodes(seed), offers))
+                    .as("seed " + seed)
+                    .extracting(Genesis::shards)
+                    .containsOnly(4);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "c"})
+    void withANodeOfAnEarlierVersionThereIsOneShard(String earlier) {
+        for (long seed = 0; seed < 50; seed++) {
+            Nodes nodes = new Nodes(seed);
+            nodes.earlier.add(earlier);
+            Map<String, Integer> offers = new LinkedHashMap<>(Map.of("a", 8, "b", 8, "c", 8));
+            offers.remove(earlier);
+            assertThat(formed(nodes, offers))
+                    .as("seed " + seed)
+                    .allSatisfy(genesis -> assertThat(genesis.encode()[0]).isOne());
+        }
+    }
+
+    @Test
+    void aBeginningWithShardsHasTheseBytes() {
+        Genesis genesis = new Genesis(new UUID(0, 0), List.of(), 4);
+        byte[] bytes = HexFormat.of().parseHex("03" + "00".repeat(16) + "00" + "04");
+        assertThat(genesis.encode()).isEqualTo(bytes);
+        assertThat(Genesis.decode(bytes)).isEqualTo(genesis);
+        for (int wrong : List.of(0, 3, 32)) {
+            bytes[bytes.length - 1] = (byte) wrong;
+            assertThatThrownBy(() -> Genesis.decode(bytes))
+                    .hasMessageContaining("no number of shards");
+        }
     }
 
     @Test

@@ -30,7 +30,7 @@ class ClusterFormationTest {
                             new Genesis.Founder("beta", "b", new NodeId(1, 1)),
                             new Genesis.Founder("gamma", "c", new NodeId(1, 2)));
             new DurableFile(files.disk(), ClusterFormation.GENESIS_FILE)
-                    .replace(new Genesis(UUID.randomUUID(), members).encode());
+                    .replace(new Genesis(UUID.randomUUID(), members, 1).encode());
         }
         List<NodeEntry> nodes = new ArrayList<>();
         for (String name : List.of("renamed", "beta", "gamma")) {
