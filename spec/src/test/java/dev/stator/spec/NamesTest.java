@@ -42,7 +42,8 @@ class NamesTest {
                     "Copying",
                     "Splitting",
                     "Transactions",
-                    "Metadata");
+                    "Metadata",
+                    "Parts");
 
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern MODULE = Pattern.compile("\\| \\*\\*(\\w+)\\*\\* \\|.*");
