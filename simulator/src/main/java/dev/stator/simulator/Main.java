@@ -45,10 +45,13 @@ import picocli.CommandLine.Spec;
             "  stator-simulator --minutes 120 --jobs 2 --every-event",
             "                                              the long run of docs/verification.md",
             "  stator-simulator --seed 1 --faults crash,partition",
+            "  stator-simulator --seed 1 --nodes 50 --partitions 10000 --clients 50",
+            "                                              the large cluster of docs/scale.md",
             "  stator-simulator --seeds 1..5 --plant ACKNOWLEDGE_BEFORE_SYNC"
         })
 public final class Main implements Callable<Integer> {
     private static final int LINES_MAX = 2_000;
+    private static final int MIB_SHIFT = 20;
     private static final long NANOS_PER_MINUTE = 60_000_000_000L;
 
     @Spec private @Nullable CommandSpec spec;
@@ -95,6 +98,30 @@ public final class Main implements Callable<Integer> {
             paramLabel = "N",
             description = "Clients at a time; ${DEFAULT-VALUE} by default.")
     private int clients = RunOptions.DEFAULT.clients();
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = {
+                "A cluster of so many nodes, "
+                        + ClusterSize.NODES_MIN
+                        + " to "
+                        + ClusterSize.NODES_MAX
+                        + ", in the place of the few that the seed draws. The fault 'damage' takes one of them for good, and the others must take over its replicas."
+            })
+    private @Nullable Integer nodes;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = {
+                "With --nodes: so many partitions more, "
+                        + ClusterSize.PARTITIONS_MIN
+                        + " to "
+                        + ClusterSize.PARTITIONS_MAX
+                        + ", each with an item."
+            })
+    private @Nullable Integer partitions;
 
     @Option(
             names = "--jobs",
@@ -170,7 +197,30 @@ public final class Main implements Callable<Integer> {
                     "--seconds and --strikes must not be negative, --clients and --jobs at least"
                             + " 1.");
         }
-        return new RunOptions(seconds, clients, faultKinds(), strikes, bug);
+        return new RunOptions(seconds, clients, faultKinds(), strikes, bug, size());
+    }
+
+    private Optional<ClusterSize> size() {
+        if (nodes == null && partitions == null) {
+            return Optional.empty();
+        }
+        if (nodes == null || partitions == null) {
+            throw wrong("--nodes and --partitions go together.");
+        }
+        ClusterSize size;
+        try {
+            size = new ClusterSize(nodes, partitions);
+        } catch (IllegalArgumentException e) {
+            throw wrong(String.valueOf(e.getMessage()));
+        }
+        long neededMiB = (jobs * size.heapBytes()) >> MIB_SHIFT;
+        long heapMiB = Runtime.getRuntime().maxMemory() >> MIB_SHIFT;
+        if (neededMiB > heapMiB) {
+            throw wrong(
+                    "That needs about %d MiB of heap, and there are %d: set -Xmx in STATOR_JAVA_OPTS."
+                            .formatted(neededMiB, heapMiB));
+        }
+        return Optional.of(size);
     }
 
     private List<Fault> faultKinds() {
@@ -211,6 +261,9 @@ public final class Main implements Callable<Integer> {
 
     private boolean runOne(long theSeed, RunOptions options, PrintWriter out) {
         Trace trace = new Trace(LINES_MAX, out::println);
+        if (options.size().isPresent()) {
+            trace.omitGroups();
+        }
         Verdict verdict = new SimulationRun(theSeed, options, trace).run();
         if (trace.linesOmitted() > 0) {
             out.println("… and " + trace.linesOmitted() + " lines more");
@@ -237,7 +290,9 @@ public final class Main implements Callable<Integer> {
                                                 < limit * NANOS_PER_MINUTE);
         out.println();
         sweep.totals().lines().forEach(out::println);
-        failed.ifPresent(verdict -> explain(verdict, options, out));
+        if (options.size().isEmpty()) { // A hundred large histories would take hours.
+            failed.ifPresent(verdict -> explain(verdict, options, out));
+        }
         return failed.isEmpty() && (!everyEvent || sweep.totals().holes().isEmpty());
     }
 
@@ -279,6 +334,11 @@ public final class Main implements Callable<Integer> {
         if (options.clients() != RunOptions.DEFAULT.clients()) {
             text.append(" --clients ").append(options.clients());
         }
+        options.size()
+                .ifPresent(size ->
+                        text.append(
+                                " --nodes %d --partitions %d"
+                                        .formatted(size.nodes(), size.partitions())));
         if (options.strikesMax() != RunOptions.ALL_STRIKES) {
             text.append(" --strikes ").append(options.strikesMax());
         }

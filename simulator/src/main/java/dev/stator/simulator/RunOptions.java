@@ -3,6 +3,7 @@ package dev.stator.simulator;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a history is made of, besides its seed.
@@ -11,13 +12,20 @@ import java.util.List;
  * @param clients at a time
  * @param faults the kinds that may come
  * @param strikesMax faults at most, to make a history shorter that fails
+ * @param size empty where the seed draws a small cluster
  */
 public record RunOptions(
-        int faultSeconds, int clients, List<Fault> faults, long strikesMax, PlantedBug bug) {
+        int faultSeconds,
+        int clients,
+        List<Fault> faults,
+        long strikesMax,
+        PlantedBug bug,
+        Optional<ClusterSize> size) {
     public static final long ALL_STRIKES = Long.MAX_VALUE;
 
     public static final RunOptions DEFAULT =
-            new RunOptions(20, 8, List.of(Fault.values()), ALL_STRIKES, PlantedBug.NONE);
+            new RunOptions(
+                    20, 8, List.of(Fault.values()), ALL_STRIKES, PlantedBug.NONE, Optional.empty());
 
     public RunOptions {
         faults = List.copyOf(faults);
@@ -27,18 +35,22 @@ public record RunOptions(
     }
 
     public RunOptions withBug(PlantedBug planted) {
-        return new RunOptions(faultSeconds, clients, faults, strikesMax, planted);
+        return new RunOptions(faultSeconds, clients, faults, strikesMax, planted, size);
+    }
+
+    public RunOptions withSize(ClusterSize large) {
+        return new RunOptions(faultSeconds, clients, faults, strikesMax, bug, Optional.of(large));
     }
 
     public RunOptions withFaults(List<Fault> kinds) {
-        return new RunOptions(faultSeconds, clients, kinds, strikesMax, bug);
+        return new RunOptions(faultSeconds, clients, kinds, strikesMax, bug, size);
     }
 
     public RunOptions withStrikes(long most) {
-        return new RunOptions(faultSeconds, clients, faults, most, bug);
+        return new RunOptions(faultSeconds, clients, faults, most, bug, size);
     }
 
     public RunOptions withFaultSeconds(int most) {
-        return new RunOptions(most, clients, faults, strikesMax, bug);
+        return new RunOptions(most, clients, faults, strikesMax, bug, size);
     }
 }

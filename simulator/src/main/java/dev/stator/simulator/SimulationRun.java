@@ -16,6 +16,7 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
+import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.Nemesis;
 import dev.stator.simulator.fault.Swarm;
 import dev.stator.simulator.plant.PlantedBug;
@@ -29,7 +30,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * One history.
@@ -60,8 +60,6 @@ public final class SimulationRun {
     /** Until nothing moves any more, and what is left of faults and dropped tables is gone. */
     private static final long SETTLING_NANOS_MAX = 90 * SECOND;
 
-    private static final long STEP_NANOS = SECOND / 10;
-
     /** Of a table that is split; one with indexes begins with more. */
     private static final int PARTITIONS_MAX = 10;
 
@@ -79,6 +77,7 @@ public final class SimulationRun {
     private final SimulatedCluster cluster;
     private final Workload workload;
     private final Nemesis nemesis;
+    private final Optional<LargeCluster> large;
     private final boolean streamed;
     private final boolean moving;
     private final boolean rolling;
@@ -100,7 +99,8 @@ public final class SimulationRun {
         this.options = options;
         this.trace = trace;
         this.simulation = new Simulation(seed, trace);
-        this.swarm = Swarm.draw(simulation.split(), options.faults());
+        Swarm drawn = Swarm.draw(simulation.split(), options.faults());
+        this.swarm = options.size().isPresent() ? drawn.large(options.faults()) : drawn;
         this.checkers =
                 new Checkers(simulation, new Guarantees(simulation, swarm.clocksWithinBound()));
         this.streamed = swarm.streamed() || options.bug().needsStreams();
@@ -110,7 +110,9 @@ public final class SimulationRun {
         UsualConditions usual = conditions(options.bug(), swarm.usual(), swarm.backlogs());
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(
-                        moving ? FOUNDERS_WHERE_REPLICAS_MOVE : FOUNDERS,
+                        options.size()
+                                .map(ClusterSize::nodes)
+                                .orElse(moving ? FOUNDERS_WHERE_REPLICAS_MOVE : FOUNDERS),
                         moving ? LATECOMERS : 0,
                         swarm.specialized() && options.bug() == PlantedBug.NONE,
                         swarm.shards(),
@@ -121,6 +123,8 @@ public final class SimulationRun {
                 new SimulatedCluster(simulation, setup, watching.watch(checkers, simulation::stop));
         this.workload = new Workload(cluster, checkers);
         this.nemesis = new Nemesis(cluster, swarm, options.strikesMax());
+        this.large =
+                options.size().map(size -> new LargeCluster(size, cluster, checkers.violations()));
     }
 
     /** Splits leave less room for the faults by which other mistakes show. */
@@ -144,15 +148,19 @@ public final class SimulationRun {
         cluster.nodes().forEach(SimulatedNode::start);
         simulation.runFor(START_NANOS);
         addTables();
-        runUntil(workload::tablesReady, CREATION_NANOS_MAX);
+        simulation.runUntil(workload::tablesReady, CREATION_NANOS_MAX);
         if (!workload.tablesReady()) {
             checkers.violations().add("progress", "the tables do not come into being");
             return verdict();
         }
+        large.ifPresent(all -> all.build(workload));
         cluster.splitUpTo(swarm.indexed() ? INDEXED_PARTITIONS_MAX : PARTITIONS_MAX);
         workload.start(options.clients());
         Optional<StreamReading> reader =
                 rolling ? Optional.of(workload.followStreams()) : Optional.empty();
+        if (options.faults().contains(Fault.DAMAGE)) {
+            large.ifPresent(LargeCluster::loseNode);
+        }
         nemesis.start(bulkGroups());
         simulation.runFor(options.faultSeconds() * SECOND);
 
@@ -164,18 +172,21 @@ public final class SimulationRun {
         checkers.guarantees().clocksRight();
         simulation.runFor(SERVING_NANOS);
         // A leader that is exchanged hands over.
-        runUntil(() -> ProgressChecker.unserved(cluster, groups()).isEmpty(), HAND_OVER_NANOS_MAX);
+        simulation.runUntil(
+                () -> ProgressChecker.unserved(cluster, groups()).isEmpty(), HAND_OVER_NANOS_MAX);
         if (!simulation.stopped()) {
             checkers.progress().checkServed(cluster, groups());
         }
         workload.stop();
         cluster.splitUpTo(0); // Those that are under way go on.
 
-        runUntil(workload::isIdle, QUIET_NANOS_MAX);
+        simulation.runUntil(workload::isIdle, QUIET_NANOS_MAX);
         if (cluster.setup().usual().areSplitsFrequent()) {
             simulation.runFor(SERVING_NANOS);
         }
+        large.ifPresent(LargeCluster::awaitHealing);
         settle(reader);
+        large.ifPresent(LargeCluster::measureRest);
         checkers.checkLinearizability();
         if (swarm.transacted() && !simulation.stopped()) {
             workload.checkTransactions();
@@ -232,24 +243,26 @@ public final class SimulationRun {
             return;
         }
         FinalReading reading = workload.readEverything();
-        runUntil(reading::done, READING_NANOS_MAX);
+        simulation.runUntil(reading::done, READING_NANOS_MAX);
         List<IndexClient> walks = workload.walkIndexes();
-        runUntil(() -> walks.stream().allMatch(IndexClient::done), READING_NANOS_MAX);
+        simulation.runUntil(() -> walks.stream().allMatch(IndexClient::done), READING_NANOS_MAX);
         if (!walks.stream().allMatch(IndexClient::done)) {
             checkers.indexes().atRest("an index that cannot be read", false);
         }
-        runUntil(() -> PreparedItemsChecker.held(cluster, groups()).isEmpty(), ENDING_NANOS_MAX);
+        simulation.runUntil(
+                () -> PreparedItemsChecker.held(cluster, groups()).isEmpty(), ENDING_NANOS_MAX);
         readStreams(reader);
         PreparedItemsChecker.held(cluster, groups())
                 .ifPresent(held -> checkers.violations().add("prepared items", held));
-        runUntil(() -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(), QUIET_NANOS_MAX);
+        simulation.runUntil(
+                () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(), QUIET_NANOS_MAX);
         if (simulation.stopped()) {
             return;
         }
         checkers.progress().checkCaughtUp(cluster, groups());
         new ReplicasEqualChecker(checkers.violations()).check(cluster, groups());
         new LocalIndexChecker(checkers.violations()).check(cluster, groups());
-        runUntil(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
+        simulation.runUntil(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
         AtRestChecker.unsettled(cluster)
                 .ifPresent(what -> checkers.violations().add("at rest", what));
     }
@@ -258,17 +271,10 @@ public final class SimulationRun {
         if (streamed) {
             reader.ifPresent(StreamReading::finish);
             StreamReading streams = reader.orElseGet(workload::readStreams);
-            runUntil(streams::done, READING_NANOS_MAX);
+            simulation.runUntil(streams::done, READING_NANOS_MAX);
             if (!streams.done()) {
                 checkers.streams().unreadable("a table");
             }
-        }
-    }
-
-    private void runUntil(BooleanSupplier reached, long nanosMax) {
-        long end = simulation.nowNanos() + nanosMax;
-        while (!simulation.stopped() && !reached.getAsBoolean() && simulation.nowNanos() < end) {
-            simulation.runFor(STEP_NANOS);
         }
     }
 
@@ -288,6 +294,7 @@ public final class SimulationRun {
         Tally tally = workload.tally();
         summary.add("requests   " + tally);
         summary.add("faults     " + faults());
+        large.ifPresent(all -> summary.addAll(all.figures()));
         summary.add(
                 String.format(
                         Locale.ROOT,

@@ -98,7 +98,7 @@ abstract class CalmCluster {
         @Override
         public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
             List<GroupId> served =
-                    replicas.stream()
+                    node.replicas().stream()
                             .filter(ReplicaStatus::serves)
                             .map(ReplicaStatus::group)
                             .toList();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class MainTest {
@@ -45,6 +47,32 @@ class MainTest {
                 .containsPattern(
                         "replay: ./stator-simulator --seed \\d+ --faults none --seconds \\d+"
                                 + " --plant READ_FROM_ANY_REPLICA");
+    }
+
+    @Test
+    void aLargeClusterMakesUpForANodeThatIsLost() {
+        int exit = run("--seed 1 --nodes 9 --partitions 70 --seconds 3 --clients 4".split(" "));
+        assertThat(exit).as(out.toString()).isZero();
+        assertThat(out.toString())
+                .contains("start of 9 nodes", "70 partitions are there", "fill 70")
+                .containsPattern("healed +[1-9]\\d replicas of a lost node")
+                .doesNotContain("serves in ballot");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--nodes 50 | --nodes and --partitions go together.",
+                "--nodes 5 --partitions 100 | --nodes must be from 6 to 100, not 5.",
+                "--nodes 101 --partitions 100 | --nodes must be from 6 to 100, not 101.",
+                "--nodes 6 --partitions 0 | --partitions must be from 1 to 20000, not 0.",
+                "--nodes 6 --partitions 20001 | --partitions must be from 1 to 20000, not 20001.",
+                "--nodes 100 --partitions 20000 --jobs 10000 | set -Xmx in STATOR_JAVA_OPTS."
+            })
+    void aSizeBeyondTheLimitsIsRefused(String arguments, String reason) {
+        assertThat(run(("--seed 1 " + arguments).split(" "))).isEqualTo(2);
+        assertThat(err.toString()).contains(reason).hasLineCount(1);
     }
 
     @Test

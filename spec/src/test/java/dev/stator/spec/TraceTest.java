@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +52,13 @@ class TraceTest {
 
     private static Recorded record(long seed, PlantedBug bug) {
         RunOptions options =
-                new RunOptions(FAULT_SECONDS, CLIENTS, FAULTS, RunOptions.ALL_STRIKES, bug);
+                new RunOptions(
+                        FAULT_SECONDS,
+                        CLIENTS,
+                        FAULTS,
+                        RunOptions.ALL_STRIKES,
+                        bug,
+                        Optional.empty());
         List<ProtocolRecorder> recorders = new ArrayList<>();
         new SimulationRun(
                         seed,

@@ -329,9 +329,7 @@ public final class StorageShard {
         awake.add(replica);
     }
 
-    /**
-     * The replica has its first snapshot, and its log says so: what was before is of no interest.
-     */
+    /** The replica has its first snapshot, and its log says so: its past is of no interest. */
     void joined(HostedReplica replica) {
         tombstones.joined(replica.id());
     }
@@ -654,9 +652,7 @@ public final class StorageShard {
         tickets.append(replica, record, nowNanos);
     }
 
-    /**
-     * What a stream tells of the group outlasts the replica, and must be durable before it goes.
-     */
+    /** What a stream tells of the group outlasts the replica, and is durable before it goes. */
     private void drop(GroupId group, Optional<ReplicaRecord.Left> left, Runnable afterwards) {
         HostedReplica replica = byId.get(group);
         Runnable then =
@@ -794,5 +790,11 @@ public final class StorageShard {
     public List<ReplicaStatus> status(long now) {
         nowNanos = now;
         return replicas.values().stream().map(ReplicaStatus::of).toList();
+    }
+
+    /** The same of one group. */
+    public Optional<ReplicaStatus> status(GroupId group, long now) {
+        nowNanos = now;
+        return Optional.ofNullable(replicas.get(group)).map(ReplicaStatus::of);
     }
 }

@@ -3,6 +3,7 @@ package dev.stator.simulator.check;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import java.util.Collection;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ public final class AcknowledgedWriteChecker {
 
     private final Violations violations;
     private final Guarantees guarantees;
-    private final SequencedMap<ItemKey, Insert> inserts = new TreeMap<>();
+    private final NavigableMap<ItemKey, Insert> inserts = new TreeMap<>();
     private final SequencedMap<ItemKey, Counter> counters = new TreeMap<>();
 
     private static final class Insert {
@@ -95,12 +96,16 @@ public final class AcknowledgedWriteChecker {
      * this time has not seen any but these.
      */
     public void seenOnly(SeenItems seen, long calledNanos) {
-        for (var known : inserts.entrySet()) {
+        ItemKey first = new ItemKey(seen.table(), seen.partition().orElse(""), "");
+        for (var known : inserts.tailMap(first).entrySet()) {
             ItemKey key = known.getKey();
             boolean asked =
                     key.table().equals(seen.table())
                             && seen.partition().map(key.partition()::equals).orElse(true);
-            if (asked && !seen.items().contains(key)) {
+            if (!asked) {
+                return;
+            }
+            if (!seen.items().contains(key)) {
                 absent(key, known.getValue(), calledNanos);
             }
         }

@@ -23,8 +23,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Checks that the cluster comes to rest once nobody asks for anything any more: what it knows of
@@ -112,27 +114,26 @@ public final class AtRestChecker {
     }
 
     private static boolean leads(SimulatedNode node, GroupId group) {
-        return node.replicas().stream()
-                .anyMatch(replica -> replica.group().equals(group) && replica.leads());
+        return node.replica(group).filter(ReplicaStatus::leads).isPresent();
     }
 
     /** Each node has the replicas that it is to have, and no others. */
     private Optional<String> hosted() {
         for (SimulatedNode node : nodes) {
-            List<GroupId> hosted = node.replicas().stream().map(ReplicaStatus::group).toList();
-            List<GroupId> wanted =
-                    groups.values().stream()
-                            .filter(group -> isMember(node, group))
-                            .map(ReplicaDescriptor::group)
-                            .toList();
-            if (hosted.size() != wanted.size() || !hosted.containsAll(wanted)) {
-                List<ReplicaStatus> strays =
-                        node.replicas().stream()
-                                .filter(replica -> !wanted.contains(replica.group()))
-                                .toList();
+            Set<GroupId> missing = new TreeSet<>();
+            groups.values().stream()
+                    .filter(group -> isMember(node, group))
+                    .forEach(group -> missing.add(group.group()));
+            List<ReplicaStatus> strays = new ArrayList<>();
+            for (ReplicaStatus replica : node.replicas()) {
+                if (!missing.remove(replica.group())) {
+                    strays.add(replica);
+                }
+            }
+            if (!missing.isEmpty() || !strays.isEmpty()) {
                 return Optional.of(
-                        "%s hosts %s, and is to host %s; strays: %s"
-                                .formatted(node.name(), hosted, wanted, strays));
+                        "%s lacks the groups %s; strays: %s"
+                                .formatted(node.name(), missing, strays));
             }
         }
         return Optional.empty();

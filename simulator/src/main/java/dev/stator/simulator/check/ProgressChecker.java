@@ -1,6 +1,5 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -73,11 +72,12 @@ public final class ProgressChecker {
         StringBuilder text = new StringBuilder();
         for (Member member : group.members()) {
             SimulatedNode node = cluster.node(member.node());
-            for (ReplicaStatus replica : node.replicas()) {
-                if (replica.group().equals(group.group())) {
-                    text.append("\n      ").append(node.name()).append(": ").append(replica);
-                }
-            }
+            node.replica(group.group())
+                    .ifPresent(replica ->
+                            text.append("\n      ")
+                                    .append(node.name())
+                                    .append(": ")
+                                    .append(replica));
         }
         return text.toString();
     }

@@ -72,10 +72,9 @@ public final class ReplicasEqualChecker {
             boolean gone =
                     node.lost()
                             || (node.damaged()
-                                    && node.replicas().stream()
-                                            .anyMatch(replica ->
-                                                    replica.group().equals(group.group())
-                                                            && replica.stopped()));
+                                    && node.replica(group.group())
+                                            .filter(ReplicaStatus::stopped)
+                                            .isPresent());
             if (!gone && !(member.role() == Member.Role.LOG && cluster.keepsLogReplica(group))) {
                 holders.add(node);
             }
@@ -84,17 +83,11 @@ public final class ReplicasEqualChecker {
     }
 
     private static long committedLsn(SimulatedNode node, GroupId group) {
-        for (ReplicaStatus replica : node.replicas()) {
-            if (replica.group().equals(group)) {
-                return replica.committedLsn();
-            }
-        }
-        return -1;
+        return node.replica(group).map(ReplicaStatus::committedLsn).orElse(-1L);
     }
 
     private static long appliedLsn(SimulatedNode node, ReplicaDescriptor group) {
-        StorePosition position = node.store().appliedPositions().get(group.group().value());
-        return position == null ? 0 : position.appliedLsn();
+        return node.position(group.group()).map(StorePosition::appliedLsn).orElse(0L);
     }
 
     public void check(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
@@ -126,7 +119,7 @@ public final class ReplicasEqualChecker {
 
     /** Null where damage is in the way that nobody has met yet. */
     private @Nullable Content content(SimulatedNode node, ReplicaDescriptor group) {
-        StorePosition position = node.store().appliedPositions().get(group.group().value());
+        StorePosition position = node.position(group.group()).orElse(null);
         long[] countAndDigest = new long[2];
         try {
             for (StoreRange range : StoreKey.allOf(group)) {

@@ -71,10 +71,8 @@ public final class ServingLeaderChecker {
             if (other == node) {
                 continue;
             }
-            for (ReplicaStatus theirs : other.replicas()) {
-                if (!theirs.group().equals(replica.group()) || !theirs.serves()) {
-                    continue;
-                }
+            ReplicaStatus theirs = other.replica(replica.group()).orElse(null);
+            if (theirs != null && theirs.serves()) {
                 if (!guarantees.leasesHold(simulation.nowNanos())) {
                     simulation.happened(RareEvent.TWO_SERVE);
                 } else {

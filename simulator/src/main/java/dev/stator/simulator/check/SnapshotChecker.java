@@ -73,12 +73,8 @@ final class SnapshotChecker {
 
     /** The store has the last batch of a snapshot, and nothing later of that group. */
     void filled(SimulatedNode node, GroupId group) {
-        StorePosition position = node.store().appliedPositions().get(group.value());
-        Optional<ReplicaDescriptor> origin =
-                node.replicas().stream()
-                        .filter(replica -> replica.group().equals(group))
-                        .map(ReplicaStatus::origin)
-                        .findAny();
+        StorePosition position = node.position(group).orElse(null);
+        Optional<ReplicaDescriptor> origin = node.replica(group).map(ReplicaStatus::origin);
         if (position == null || position.appliedLsn() == 0 || origin.isEmpty()) {
             return; // The replica or the store was given up meanwhile.
         }

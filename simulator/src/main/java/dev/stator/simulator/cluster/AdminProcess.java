@@ -63,7 +63,9 @@ final class AdminProcess {
         /** Some machines are full, nearly full or busy, by their identities. */
         @Override
         public NodeUsage usage() {
-            return USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
+            return process.node().cluster().setup().isLarge()
+                    ? AT_EASE
+                    : USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
         }
 
         @Override

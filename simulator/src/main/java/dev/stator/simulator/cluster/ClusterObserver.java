@@ -13,7 +13,10 @@ public interface ClusterObserver {
         return ShardWatch.NOTHING;
     }
 
-    /** A storage shard of the node has done something; these are its replicas now. */
+    /**
+     * A storage shard of the node has done something; these are the replicas that it may have
+     * changed ({@link ShardFocus}).
+     */
     void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas);
 
     /** A replica has handed a batch of changes to the node's store. */

@@ -24,7 +24,8 @@ import dev.stator.storage.wal.WalVisitor;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,8 +45,11 @@ final class NodeProcess {
     private final SimulatedNode node;
     private final NodeFiles files;
 
-    /** Runs of other nodes that this one has let in, each as by a connection of its own. */
-    private final Set<RunHistory> admitted = new LinkedHashSet<>();
+    /**
+     * Runs of other nodes that this one has let in, each as by a connection of its own. Never
+     * iterated.
+     */
+    private final Set<RunHistory> admitted = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final MemoryPartitionStore store;
     private final ChangeLog changes;
@@ -263,6 +267,16 @@ final class NodeProcess {
         return shards.stream().flatMap(shard -> shard.tombstones().stream()).toList();
     }
 
+    /** Every shard is asked: that tells it the time, as {@link #status()} does. */
+    Optional<ReplicaStatus> status(GroupId group) {
+        Optional<ReplicaStatus> found = Optional.empty();
+        for (ShardProcess shard : shards) {
+            Optional<ReplicaStatus> there = shard.status(group);
+            found = there.isPresent() ? there : found;
+        }
+        return found;
+    }
+
     int openViews() {
         return shards.stream().mapToInt(ShardProcess::openViews).sum();
     }
@@ -388,6 +402,7 @@ final class NodeProcess {
     void end() {
         alive = false;
         waiting.clear();
+        shards.forEach(ShardProcess::end);
         router.end();
     }
 

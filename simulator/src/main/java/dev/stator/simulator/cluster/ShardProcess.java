@@ -15,12 +15,14 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.plant.ShardGate;
@@ -60,6 +62,7 @@ final class ShardProcess implements ShardPort {
     private final ShardPlant plant;
     private final InFlightWatch inFlight;
     private final ShardWatch watch;
+    private final ShardFocus focus;
     private boolean tickPlanned;
     private long tickAtNanos;
     private long tickPlans;
@@ -90,6 +93,10 @@ final class ShardProcess implements ShardPort {
         this.log = new LogWatch(process.node().simulation());
         this.inFlight = new InFlightWatch(process.node().simulation());
         this.watch = process.node().cluster().observer().watchOf(process.node());
+        this.focus =
+                new ShardFocus(
+                        process.node().cluster().leaders(),
+                        process.node().place().has(NodeRole.STORAGE));
     }
 
     private final class Gate implements ShardGate {
@@ -146,6 +153,7 @@ final class ShardProcess implements ShardPort {
         event(now -> {
             shard.changeLogEndsAt(keptLsns);
             shard.start(positions, now);
+            status().forEach(replica -> focus.touch(replica.group()));
             watch.started(this::status);
             if (hostsSystemGroup) {
                 shard.host(process.node().cluster().systemReplica());
@@ -168,6 +176,7 @@ final class ShardProcess implements ShardPort {
                 () -> {
                     if (plan == tickPlans) {
                         tickPlanned = false;
+                        focus.touchLeases();
                         event(shard::onTick);
                     }
                 });
@@ -183,6 +192,15 @@ final class ShardProcess implements ShardPort {
 
     List<ReplicaStatus> status() {
         return shard.status(process.clockNanos());
+    }
+
+    Optional<ReplicaStatus> status(GroupId group) {
+        return shard.status(group, process.clockNanos());
+    }
+
+    /** The process has ended. */
+    void end() {
+        focus.end();
     }
 
     // ---- Events
@@ -215,7 +233,8 @@ final class ShardProcess implements ShardPort {
 
     private void settled() {
         watch.settled(this::status);
-        process.node().cluster().observer().storageEvent(process.node(), status());
+        shard.resume(() -> {}, process.clockNanos()); // The end of a read has not told it the time.
+        process.node().cluster().observer().storageEvent(process.node(), focus.take(this::status));
     }
 
     void deliver(Envelope envelope) {
@@ -227,6 +246,10 @@ final class ShardProcess implements ShardPort {
     private void take(Envelope envelope) {
         event(now -> {
             watch.arriving(envelope);
+            Optional.ofNullable(envelope.message().addressee()).ifPresent(focus::touch);
+            if (envelope.message() instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer _)) {
+                focus.touchLeases();
+            }
             shard.onMessage(envelope, now);
         });
     }
@@ -241,6 +264,7 @@ final class ShardProcess implements ShardPort {
     }
 
     void onApplied(GroupId group, long lsn) {
+        focus.touch(group);
         event(now -> shard.onStoreApplied(group, lsn, now));
     }
 
@@ -284,6 +308,7 @@ final class ShardProcess implements ShardPort {
             process.node().cluster().writesSplit(process.node());
         }
         process.node().forgotten().written(group, record);
+        focus.touch(group);
         log.appended(group, written);
         watch.written(group, written);
         process.wal().append(index, group, record, written);
@@ -292,6 +317,7 @@ final class ShardProcess implements ShardPort {
     @Override
     public void applyToStore(StoreBatch given) {
         StoreBatch batch = plant.stored(given);
+        focus.touch(new GroupId(batch.groupId()));
         batch.child().ifPresent(child -> voided.remove(child.groupId()));
         plant.applied(new GroupId(batch.groupId()), batch.appliedLsn());
         process.node().cluster().observer().applied(process.node(), batch);
@@ -324,7 +350,7 @@ final class ShardProcess implements ShardPort {
 
     private boolean forgetsChangesOf(GroupId group) {
         return process.node().bug() == PlantedBug.FORGET_CHANGES_OF_OTHERS
-                && status().stream().noneMatch(replica -> replica.group().equals(group));
+                && status(group).isEmpty();
     }
 
     private boolean forgetsLostChanges() {

@@ -25,7 +25,9 @@ import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.identity.RunHistory;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
@@ -49,14 +51,18 @@ public final class SimulatedCluster {
     /** More machines than that share them. */
     private static final int ZONES = 4;
 
+    private static final int ZONES_OF_LARGE = 3;
+    private static final int MEMDS_OF_LARGE = 6;
+
     private static final long SYSTEM_TABLE = 0;
     private static final int FIRST_NAME = 0xA;
     private static final int NAME_SHIFT = 48;
+    private static final int LETTERS = 26;
 
     /**
      * What a cluster is made with.
      *
-     * @param founders machines that the cluster begins with, one in each zone
+     * @param founders machines that the cluster begins with, one in each zone where they are few
      * @param latecomers machines that may join it
      * @param specialized whether these do nothing but store, and others do the rest
      * @param shards of each node
@@ -69,7 +75,15 @@ public final class SimulatedCluster {
             int shards,
             Timing timing,
             UsualConditions usual,
-            PlantedBug bug) {}
+            PlantedBug bug) {
+        /**
+         * With more founders than zones: three zones of equal machines, none of them full or busy.
+         * Two in each zone are MemDS nodes.
+         */
+        public boolean isLarge() {
+            return founders > ZONES;
+        }
+    }
 
     /**
      * What else a cluster begins with whose nodes have one role each. Where it has three zones, the
@@ -84,15 +98,22 @@ public final class SimulatedCluster {
     private final SimulatedNetwork network;
     private final ClusterObserver observer;
     private final TableNews tableNews = new TableNews();
+    private final ShardFocus.Leaders leaders = new ShardFocus.Leaders();
     private final MessageWatch watch;
     private final NodeList founders;
     private int partitionsMax;
     private boolean filesFail = true;
+
     private Consumer<SimulatedNode> onSplit = _ -> {};
     private final SequencedMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
 
     /** Machines that do not belong to the cluster at present. */
     private final SequencedMap<NodeId, SimulatedNode> apart = new TreeMap<>();
+
+    /** All machines. Never iterated. */
+    private final Map<NodeId, SimulatedNode> machines = new HashMap<>();
+
+    private List<SimulatedNode> listed;
 
     public SimulatedCluster(Simulation simulation, Setup setup, ClusterObserver observer) {
         this.simulation = simulation;
@@ -104,26 +125,32 @@ public final class SimulatedCluster {
         List<UUID> uuids = new ArrayList<>();
         List<ClusterNode> places = new ArrayList<>();
         List<NodeRoles> roles = roles(setup);
+        int zones = setup.isLarge() ? ZONES_OF_LARGE : ZONES;
         for (int i = 0; i < roles.size(); i++) {
             // The first bits are the node's name, so that ballots can be read.
             long high = ((long) (FIRST_NAME + i) << NAME_SHIFT) | (random.nextLong() >>> 16);
             uuids.add(new UUID(high, random.nextLong()));
             NodeId id = new NodeId(high, uuids.getLast().getLeastSignificantBits());
-            places.add(new ClusterNode(id, letter(i % ZONES), letter(i), "", false, roles.get(i)));
+            places.add(new ClusterNode(id, letter(i % zones), letter(i), "", false, roles.get(i)));
         }
         int first = places.size() - setup.latecomers();
         this.founders = new NodeList(0, places.subList(0, first));
         for (int i = 0; i < places.size(); i++) {
             ClusterNode place = places.get(i);
-            (i < first ? nodes : apart)
-                    .put(place.node(), new SimulatedNode(this, place, uuids.get(i)));
+            SimulatedNode machine = new SimulatedNode(this, place, uuids.get(i));
+            machines.put(place.node(), machine);
+            (i < first ? nodes : apart).put(place.node(), machine);
         }
+        this.listed = List.copyOf(nodes.sequencedValues());
     }
 
     /** Of all machines, those that join later last. */
     private static List<NodeRoles> roles(Setup setup) {
         NodeRoles usual = setup.specialized() ? NodeRoles.of(NodeRole.STORAGE) : NodeRoles.ALL;
         List<NodeRoles> roles = new ArrayList<>(Collections.nCopies(setup.founders(), usual));
+        for (int i = MEMDS_OF_LARGE; setup.isLarge() && i < setup.founders(); i++) {
+            roles.set(i, NodeRoles.of(NodeRole.ROUTER, NodeRole.STORAGE, NodeRole.LOG));
+        }
         if (setup.specialized()) {
             SPECIALISTS.forEach(role -> roles.add(NodeRoles.of(role)));
         }
@@ -131,8 +158,9 @@ public final class SimulatedCluster {
         return roles;
     }
 
+    /** From a to z, and then a1 to z1. */
     private static String letter(int i) {
-        return Character.toString((char) ('a' + i));
+        return (char) ('a' + i % LETTERS) + (i < LETTERS ? "" : Integer.toString(i / LETTERS));
     }
 
     public Simulation simulation() {
@@ -152,12 +180,16 @@ public final class SimulatedCluster {
         return setup.usual().sharesNews() ? Optional.of(tableNews) : Optional.empty();
     }
 
+    ShardFocus.Leaders leaders() {
+        return leaders;
+    }
+
     ClusterObserver observer() {
         return observer;
     }
 
     public List<SimulatedNode> nodes() {
-        return List.copyOf(nodes.sequencedValues());
+        return listed;
     }
 
     /** Machines that do not belong to the cluster at present. */
@@ -169,6 +201,7 @@ public final class SimulatedCluster {
     public void join(SimulatedNode node, NodeList known) {
         if (apart.remove(node.id()) != null) {
             nodes.put(node.id(), node);
+            listed = List.copyOf(nodes.sequencedValues());
             simulation.happened(RareEvent.NODE_JOINED);
             node.know(known);
             node.start();
@@ -179,6 +212,7 @@ public final class SimulatedCluster {
     void leave(SimulatedNode node) {
         if (nodes.remove(node.id()) != null) {
             apart.put(node.id(), node);
+            listed = List.copyOf(nodes.sequencedValues());
             simulation.happened(RareEvent.NODE_REMOVED);
             simulation.note(node.name() + " is no node of the cluster any more");
             node.crash(SimulatedNode.Crash.PROCESS);
@@ -190,7 +224,7 @@ public final class SimulatedCluster {
     }
 
     public SimulatedNode node(NodeId id) {
-        SimulatedNode node = nodes.getOrDefault(id, apart.get(id));
+        SimulatedNode node = machines.get(id);
         if (node == null) {
             throw new IllegalArgumentException("no such node: " + id);
         }
@@ -236,10 +270,9 @@ public final class SimulatedCluster {
     /** The group with the members that its leader names; as it is where nobody leads. */
     public ReplicaDescriptor present(ReplicaDescriptor group) {
         for (SimulatedNode node : nodes.sequencedValues()) {
-            for (ReplicaStatus replica : node.replicas()) {
-                if (replica.group().equals(group.group()) && replica.serves()) {
-                    return group.withMembers(replica.configuration().members());
-                }
+            Optional<ReplicaStatus> replica = node.replica(group.group());
+            if (replica.isPresent() && replica.get().serves()) {
+                return group.withMembers(replica.get().configuration().members());
             }
         }
         return group;

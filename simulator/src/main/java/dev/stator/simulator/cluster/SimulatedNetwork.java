@@ -12,14 +12,14 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.identity.RunHistory;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,14 +53,8 @@ public final class SimulatedNetwork {
         void connectionLost(NodeId sender, NodeId receiver);
     }
 
-    /** One direction between two machines. */
-    private record Link(NodeId from, NodeId to) implements Comparable<Link> {
-        @Override
-        public int compareTo(Link other) {
-            int byFrom = from.compareTo(other.from);
-            return byFrom != 0 ? byFrom : to.compareTo(other.to);
-        }
-    }
+    /** One direction between two machines. Sets and maps of them are never iterated. */
+    private record Link(NodeId from, NodeId to) {}
 
     /** What is known of the traffic over one link. */
     private static final class Traffic {
@@ -76,9 +70,10 @@ public final class SimulatedNetwork {
     private final Receiver receiver;
     private final Set<Cut> cuts = new LinkedHashSet<>();
     private final Set<Sieve> sieves = new LinkedHashSet<>();
-    private final Map<Link, Traffic> traffic = new TreeMap<>();
+    private final Map<Link, Traffic> traffic = new HashMap<>();
     private final long leaseNanos;
     private NetworkConditions conditions;
+    private long sent;
     private long lost;
     private long repeated;
 
@@ -98,7 +93,7 @@ public final class SimulatedNetwork {
 
     /** Links that carry nothing until they are mended; several cuts may hold at a time. */
     public final class Cut {
-        private final TreeSet<Link> links = new TreeSet<>();
+        private final Set<Link> links = new HashSet<>();
 
         private Cut() {}
 
@@ -122,7 +117,7 @@ public final class SimulatedNetwork {
 
     /** Links that lose the messages of one kind, or hold them up, until they are mended. */
     public final class Sieve {
-        private final TreeSet<Link> links = new TreeSet<>();
+        private final Set<Link> links = new HashSet<>();
         private final MessageKind kind;
         private final long lateNanos;
 
@@ -185,6 +180,7 @@ public final class SimulatedNetwork {
             simulation.after(LOCAL.draw(random), () -> receiver.deliver(envelope, self));
             return;
         }
+        sent++;
         if (!reaches(from, to) || random.nextDouble() < conditions.lossRate()) {
             lose();
             return;
@@ -291,6 +287,11 @@ public final class SimulatedNetwork {
         if (reaches(about, of.node())) {
             simulation.after(conditions.latency().draw(random), notice);
         }
+    }
+
+    /** Messages from one machine to another. */
+    public long sent() {
+        return sent;
     }
 
     public long lost() {

@@ -30,6 +30,7 @@ import dev.stator.storage.disk.SimulatedDisk;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
 import dev.stator.storage.store.MemoryPartitionStore;
+import dev.stator.storage.store.StoreView;
 import dev.stator.storage.wal.CorruptWalException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -167,7 +168,7 @@ public final class SimulatedNode {
     }
 
     Timing timing() {
-        boolean first = id().equals(cluster.nodeIds().getFirst());
+        boolean first = id().equals(cluster.nodes().getFirst().id());
         return bug().timing(cluster.setup().timing(), first);
     }
 
@@ -216,13 +217,26 @@ public final class SimulatedNode {
 
     /** Whether the store has given up a replica's content, for a snapshot that is not whole yet. */
     public boolean isVoid(GroupId group) {
-        StorePosition position = store.appliedPositions().get(group.value());
-        return position != null && position.appliedLsn() == 0;
+        return position(group).filter(position -> position.appliedLsn() == 0).isPresent();
+    }
+
+    /** Where the store stands in a group's log. */
+    public Optional<StorePosition> position(GroupId group) {
+        try (StoreView view = store.view()) {
+            return Optional.ofNullable(view.position(group.value()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** What the node's replicas are doing; nothing where it is down. */
     public List<ReplicaStatus> replicas() {
         return process == null || !process.started() ? List.of() : process.status();
+    }
+
+    /** The same of one group. */
+    public Optional<ReplicaStatus> replica(GroupId group) {
+        return process == null || !process.started() ? Optional.empty() : process.status(group);
     }
 
     /** This node's MemDS; none where it is down. */

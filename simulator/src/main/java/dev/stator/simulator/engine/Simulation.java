@@ -2,6 +2,7 @@ package dev.stator.simulator.engine;
 
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * The events of one history, in the order of their times and then of when they were planned. All
@@ -12,6 +13,8 @@ import java.util.SplittableRandom;
  * their own ({@link NodeClock}). One thread.
  */
 public final class Simulation {
+    private static final long STEP_NANOS = 100_000_000;
+
     private record Planned(long atNanos, long order, Runnable action)
             implements Comparable<Planned> {
         @Override
@@ -74,6 +77,14 @@ public final class Simulation {
         }
         if (!stopped) {
             nowNanos = untilNanos;
+        }
+    }
+
+    /** Runs until something holds, which is asked ten times a second; for so long at most. */
+    public void runUntil(BooleanSupplier reached, long nanosMax) {
+        long end = nowNanos + nanosMax;
+        while (!stopped && !reached.getAsBoolean() && nowNanos < end) {
+            runFor(STEP_NANOS);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.stator.simulator.engine;
 
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * What happened, as lines for people and as a digest for machines. Every line and every fold goes
@@ -13,10 +14,14 @@ public final class Trace {
     private static final long NANOS_PER_MICRO = 1_000;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
+    private static final Pattern OF_GROUP = Pattern.compile("group |auto-admin: [0-9]+ group");
+
     private final int linesMax;
     private final Consumer<String> out;
     private long digest = 0xcbf29ce484222325L;
     private long lines;
+    private long linesGiven;
+    private boolean omitsGroups;
 
     /**
      * @param linesMax lines that are given out at most
@@ -27,11 +32,17 @@ public final class Trace {
         this.out = out;
     }
 
+    /** Lines about groups are only counted: of a large cluster they would hide all else. */
+    public void omitGroups() {
+        omitsGroups = true;
+    }
+
     void line(long atNanos, String text) {
         fold(atNanos);
         fold(text.hashCode());
         lines++;
-        if (lines <= linesMax) {
+        if (linesGiven < linesMax && !(omitsGroups && OF_GROUP.matcher(text).lookingAt())) {
+            linesGiven++;
             out.accept(
                     String.format(
                             Locale.ROOT,
@@ -49,7 +60,7 @@ public final class Trace {
     }
 
     public long linesOmitted() {
-        return Math.max(0, lines - linesMax);
+        return lines - linesGiven;
     }
 
     public String digest() {

@@ -93,14 +93,8 @@ final class Hunt {
 
     // ---- Watching
 
-    private Optional<ReplicaStatus> replica(SimulatedNode node, GroupId group) {
-        return node.replicas().stream()
-                .filter(replica -> replica.group().equals(group))
-                .findFirst();
-    }
-
     private boolean is(SimulatedNode node, GroupId group, Predicate<ReplicaStatus> so) {
-        return replica(node, group).filter(so).isPresent();
+        return node.replica(group).filter(so).isPresent();
     }
 
     /** Does something as soon as a condition holds; something else where it did not in time. */
@@ -191,7 +185,7 @@ final class Hunt {
      * still reaches those that were members, or are about to be.
      */
     private SimulatedNetwork.Cut cutOff(Leadership leadership) {
-        Optional<ReplicaStatus> replica = replica(leadership.leader(), leadership.group());
+        Optional<ReplicaStatus> replica = leadership.leader().replica(leadership.group());
         if (replica.isEmpty() || cluster.nodes().size() <= MEMBERS || random.nextInt(3) == 0) {
             return partitions.cutOff(leadership.leader());
         }
@@ -326,7 +320,7 @@ final class Hunt {
     }
 
     private long lastLsn(SimulatedNode node, Leadership leadership) {
-        return replica(node, leadership.group()).map(ReplicaStatus::lastLsn).orElse(0L);
+        return node.replica(leadership.group()).map(ReplicaStatus::lastLsn).orElse(0L);
     }
 
     private void crashInSnapshot(Leadership leadership, SimulatedNode straggler) {

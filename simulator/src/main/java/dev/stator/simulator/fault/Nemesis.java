@@ -8,6 +8,8 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,10 @@ public final class Nemesis {
     private final Sieves sieves;
     private final Hunt hunt;
     private final Map<Fault, Long> counts = new EnumMap<>(Fault.class);
+
+    /** The kinds that come first: a large cluster has few histories, and each is to have all. */
+    private final Deque<Fault> opening = new ArrayDeque<>();
+
     private long strikesLeft;
     private long splitStruckNanos;
     private boolean active;
@@ -69,6 +75,9 @@ public final class Nemesis {
             return;
         }
         active = true;
+        if (cluster.setup().isLarge()) {
+            swarm.lots().stream().distinct().sorted().forEach(opening::add);
+        }
         cluster.onSplit(this::aimAtSplit);
         if (swarm.brings(Fault.CLOCK)) {
             cluster.nodes().forEach(machines::changeRateWithinBound);
@@ -108,7 +117,10 @@ public final class Nemesis {
                     if (active && strikesLeft > 0) {
                         strikesLeft--;
                         machines.restartThoseDown();
-                        strike(swarm.lots().get(random.nextInt(swarm.lots().size())));
+                        strike(
+                                opening.isEmpty()
+                                        ? swarm.lots().get(random.nextInt(swarm.lots().size()))
+                                        : opening.removeFirst());
                         planNext();
                     }
                 });

@@ -186,6 +186,32 @@ public record Swarm(
                 random.nextInt(BACKLOGS_ONE_IN) == 0);
     }
 
+    /**
+     * The same for a large cluster, of which there are few histories: each tries every kind of
+     * fault that leaves all checks in force. All nodes store, and no operator moves them.
+     *
+     * @param kinds that may come
+     */
+    public Swarm large(List<Fault> kinds) {
+        List<Fault> all = new ArrayList<>(lots);
+        all.addAll(kinds);
+        all.removeAll(List.of(Fault.DAMAGE, Fault.DRIFT));
+        return new Swarm(
+                all,
+                everyNanosMax,
+                shards,
+                0,
+                bulk,
+                indexed,
+                transacted,
+                streamed,
+                false,
+                rolling,
+                false,
+                usual,
+                backlogs);
+    }
+
     private static UsualConditions varied(UsualConditions usual, SplittableRandom random) {
         UsualConditions copying =
                 random.nextInt(MANY_SNAPSHOTS_ONE_IN) == 0 ? usual.withManySnapshots() : usual;

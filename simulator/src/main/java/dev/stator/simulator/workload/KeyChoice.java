@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
@@ -35,7 +36,7 @@ final class KeyChoice {
     private final Map<String, Slot> slots = new HashMap<>();
     private final Map<ItemKey, Slot> slotOf = new HashMap<>();
     private final Map<ItemKey, Long> lastTokens = new HashMap<>();
-    private final SequencedSet<ItemKey> used = new TreeSet<>();
+    private final NavigableSet<ItemKey> used = new TreeSet<>();
     private long inserts;
 
     KeyChoice(SplittableRandom random) {
@@ -118,11 +119,12 @@ final class KeyChoice {
     /** All items that were ever contended for, with the given partition key or any. */
     List<ItemKey> used(SimulatedTable table, String partition) {
         List<ItemKey> found = new ArrayList<>();
-        for (ItemKey key : used) {
+        for (ItemKey key : used.tailSet(new ItemKey(table.name(), partition, ""))) {
             boolean asked = partition.isEmpty() || key.partition().equals(partition);
-            if (key.table().equals(table.name()) && asked) {
-                found.add(key);
+            if (!key.table().equals(table.name()) || !asked) {
+                break;
             }
+            found.add(key);
         }
         return found;
     }

@@ -3,6 +3,7 @@ package dev.stator.simulator.workload;
 import dev.stator.core.format.StoreKey;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 
 /** A table of the workload, whose key is {@code pk} or {@code pk} and {@code sk}. */
@@ -17,7 +18,10 @@ public record SimulatedTable(TableDescriptor descriptor) {
 
     /** Where an item lies in the stores. */
     public byte[] storeKey(ItemKey key) {
-        return StoreKey.of(
-                descriptor.id().value(), descriptor.key().placementKey(ItemForm.keyItem(key)));
+        return StoreKey.of(descriptor.id().value(), placementKey(key));
+    }
+
+    PlacementKey placementKey(ItemKey key) {
+        return descriptor.key().placementKey(ItemForm.keyItem(key));
     }
 }

@@ -34,9 +34,17 @@ final class TableCreation {
 
     /** A table that is made of so many partitions. */
     static ApiRequest wide(String name, int partitions, boolean streamed) {
+        return provisioned(builder(name, true, streamed), partitions);
+    }
+
+    /** The same without sort key and stream: its items spread over all partitions. */
+    static ApiRequest spread(String name, int partitions) {
+        return provisioned(builder(name, false, false), partitions);
+    }
+
+    private static ApiRequest provisioned(CreateTableRequest.Builder builder, int partitions) {
         long readUnits = (long) partitions * InitialPartitions.READ_UNITS_EACH;
-        return builder(name, true, streamed)
-                .billingMode(BillingMode.PROVISIONED)
+        return builder.billingMode(BillingMode.PROVISIONED)
                 .throughput(
                         new ThroughputSettings(
                                 Optional.of(new ProvisionedThroughput(readUnits, 1)),

@@ -14,8 +14,10 @@ import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
 public final class Workload {
     private static final int MANY_PARTITIONS = 20;
     private static final int TRANSACTION_CLIENTS = 4;
+    private static final int FLOOD_CLIENTS_OF_LARGE = 2;
     private static final long DESCRIBE_NANOS = 10_000_000;
 
     private final SimulatedCluster cluster;
@@ -53,6 +56,11 @@ public final class Workload {
 
     /** Tables that one kind of clients has for itself. */
     private final List<SimulatedTable> ownTables = new ArrayList<>();
+
+    /** Those of {@link ManyPartitions}. */
+    private final List<SimulatedTable> manyTables = new ArrayList<>();
+
+    private final Map<String, SimulatedTable> byName = new HashMap<>();
 
     private long lastToken;
     private long lastNumber;
@@ -146,16 +154,20 @@ public final class Workload {
     }
 
     private void create(String name, ApiRequest request) {
+        create(name, request, () -> {});
+    }
+
+    void create(String name, ApiRequest request, Runnable whenActive) {
         wanted.add(name);
         Connection connection = new Connection(this, cluster.simulation().split(), 0, true);
-        connection.send("create table", request, _ -> awaitActive(connection, name));
+        connection.send("create table", request, _ -> awaitActive(connection, name, whenActive));
     }
 
     /**
      * MemDS knows a table a moment before it is ACTIVE, and may be told otherwise by another leader
      * in that moment; only from then on must nobody be told that there is none.
      */
-    private void awaitActive(Connection connection, String name) {
+    private void awaitActive(Connection connection, String name, Runnable whenActive) {
         connection.send(
                 "describe table",
                 new DescribeTableRequest(name),
@@ -163,9 +175,12 @@ public final class Workload {
                     if (end instanceof Connection.End.Served(DescribeTableResponse response)
                             && response.table().tableStatus() == TableStatus.ACTIVE) {
                         active.add(name);
+                        whenActive.run();
                     } else {
                         cluster.simulation()
-                                .after(DESCRIBE_NANOS, () -> awaitActive(connection, name));
+                                .after(
+                                        DESCRIBE_NANOS,
+                                        () -> awaitActive(connection, name, whenActive));
                     }
                 });
     }
@@ -184,8 +199,11 @@ public final class Workload {
         }
         tables.clear();
         ownTables.clear();
+        manyTables.clear();
         for (SimulatedTable table : found) {
-            (isOwn(table) ? ownTables : tables).add(table);
+            byName.put(table.name(), table);
+            (isOwn(table) ? ownTables : ManyPartitions.includes(table) ? manyTables : tables)
+                    .add(table);
             int partitions = table.descriptor().partitions().size();
             if (partitions > MANY_PARTITIONS) {
                 cluster.simulation().happened(RareEvent.TABLE_OF_MANY_PARTITIONS);
@@ -214,7 +232,9 @@ public final class Workload {
         indexClients.forEach(IndexClient::start);
         operators.forEach(OperatorClient::start);
         for (int node = 0; node < cluster.nodes().size(); node++) {
-            floodClients.add(new FloodClient(this, node));
+            if (node < FLOOD_CLIENTS_OF_LARGE || !cluster.setup().isLarge()) {
+                floodClients.add(new FloodClient(this, node));
+            }
             eventualClients.add(new EventualClient(this, node));
         }
         floodClients.forEach(FloodClient::start);
@@ -273,11 +293,13 @@ public final class Workload {
 
     /** The tables whose items clients contend for. */
     List<SimulatedTable> tables() {
-        return tables;
+        List<SimulatedTable> all = new ArrayList<>(tables);
+        all.addAll(manyTables);
+        return all;
     }
 
     public List<SimulatedTable> allTables() {
-        List<SimulatedTable> all = new ArrayList<>(tables);
+        List<SimulatedTable> all = tables();
         all.addAll(ownTables);
         return all;
     }
@@ -302,16 +324,18 @@ public final class Workload {
     }
 
     SimulatedTable tableOf(ItemKey key) {
-        for (SimulatedTable table : allTables()) {
-            if (table.name().equals(key.table())) {
-                return table;
-            }
+        SimulatedTable table = byName.get(key.table());
+        if (table == null) {
+            throw new IllegalArgumentException("not of this workload: " + key);
         }
-        throw new IllegalArgumentException("not of this workload: " + key);
+        return table;
     }
 
+    /** Where there are many, the few get half of the requests: their items stay contended for. */
     SimulatedTable anyTable(SplittableRandom random) {
-        return tables.get(random.nextInt(tables.size()));
+        List<SimulatedTable> among =
+                !manyTables.isEmpty() && random.nextBoolean() ? manyTables : tables;
+        return among.get(random.nextInt(among.size()));
     }
 
     SimulatedTable anySortedTable(SplittableRandom random) {

@@ -1,0 +1,131 @@
+package dev.stator.simulator;
+
+import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.fault.LostNode;
+import dev.stator.simulator.workload.ManyPartitions;
+import dev.stator.simulator.workload.Workload;
+import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a history of a given {@link ClusterSize} has that others do not: many partitions, a node
+ * that is lost and made up for, and figures of what that takes.
+ */
+final class LargeCluster {
+    private static final long SECOND = 1_000_000_000L;
+
+    /** For each partition, to make it and to fill it; and to heal each replica that was lost. */
+    private static final long MAKING_NANOS_MAX = SECOND / 20;
+
+    private static final long HEALING_NANOS_MAX = SECOND;
+
+    /** Besides, for all of them. */
+    private static final long PATIENCE_NANOS = 60 * SECOND;
+
+    private final ClusterSize size;
+    private final SimulatedCluster cluster;
+    private final Simulation simulation;
+    private final Violations violations;
+    private final List<String> figures = new ArrayList<>();
+    private @Nullable LostNode lost;
+    private long lostAtNanos;
+
+    LargeCluster(ClusterSize size, SimulatedCluster cluster, Violations violations) {
+        this.size = size;
+        this.cluster = cluster;
+        this.simulation = cluster.simulation();
+        this.violations = violations;
+    }
+
+    /** Makes the partitions, and writes an item to each. */
+    void build(Workload workload) {
+        long begunNanos = simulation.nowNanos();
+        long nanosMax = PATIENCE_NANOS + size.partitions() * MAKING_NANOS_MAX;
+        ManyPartitions partitions = new ManyPartitions(workload, size.partitions());
+        simulation.runUntil(workload::tablesReady, nanosMax);
+        if (!workload.tablesReady()) {
+            violations.add("progress", "the many tables do not come into being");
+            return;
+        }
+        simulation.note("%d partitions are there".formatted(size.partitions()));
+        IntSummaryStatistics replicas =
+                cluster.nodes().stream()
+                        .mapToInt(node -> node.replicas().size())
+                        .summaryStatistics();
+        figures.add(
+                String.format(
+                        Locale.ROOT,
+                        "size       %d nodes with %d to %d replicas, %d in all, made in %.1f s",
+                        size.nodes(),
+                        replicas.getMin(),
+                        replicas.getMax(),
+                        replicas.getSum(),
+                        secondsSince(begunNanos)));
+        partitions.fill();
+        simulation.runUntil(partitions::isFilled, nanosMax);
+        if (!partitions.isFilled()) {
+            violations.add("progress", "not all partitions take a write");
+        }
+    }
+
+    /** Takes a node for good. */
+    void loseNode() {
+        lost = new LostNode(cluster);
+        lostAtNanos = simulation.nowNanos();
+    }
+
+    /** Waits until the node that was lost is made up for. */
+    void awaitHealing() {
+        LostNode node = lost;
+        if (node == null) {
+            return;
+        }
+        simulation.runUntil(
+                () -> node.unhealed().isEmpty(),
+                PATIENCE_NANOS + node.replicas() * HEALING_NANOS_MAX);
+        if (simulation.stopped()) {
+            return;
+        }
+        node.unhealed()
+                .ifPresentOrElse(
+                        group -> violations.add("healing", "group " + group + " lacks a replica"),
+                        () -> {
+                            simulation.note("the node that was lost is made up for");
+                            figures.add(
+                                    String.format(
+                                            Locale.ROOT,
+                                            "healed     %d replicas of a lost node, %.0f s after its loss",
+                                            node.replicas(),
+                                            secondsSince(lostAtNanos)));
+                        });
+    }
+
+    /** Counts the messages of a cluster that has come to rest. */
+    void measureRest() {
+        long before = cluster.network().sent();
+        simulation.runFor(SECOND);
+        if (!simulation.stopped()) {
+            long running = cluster.nodes().stream().filter(SimulatedNode::isUp).count();
+            figures.add(
+                    String.format(
+                            Locale.ROOT,
+                            "at rest    %d messages a second from each node",
+                            (cluster.network().sent() - before) / running));
+        }
+    }
+
+    /** Lines for the summary. */
+    List<String> figures() {
+        return figures;
+    }
+
+    private double secondsSince(long nanos) {
+        return (simulation.nowNanos() - nanos) / (double) SECOND;
+    }
+}

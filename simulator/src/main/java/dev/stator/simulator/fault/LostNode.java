@@ -1,0 +1,71 @@
+package dev.stator.simulator.fault;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** A node that is lost with its disk, and how far the cluster has made up for it. */
+public final class LostNode {
+    private static final int MEMBERS = 3;
+
+    private final SimulatedCluster cluster;
+    private final SimulatedNode node;
+    private final int replicas;
+
+    /** Its groups that were not yet seen with three other members. */
+    private final Deque<GroupId> wounded = new ArrayDeque<>();
+
+    /** Takes one of the nodes, at once. */
+    public LostNode(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        List<SimulatedNode> nodes = cluster.nodes();
+        this.node = nodes.get(cluster.simulation().split().nextInt(nodes.size()));
+        node.replicas().forEach(replica -> wounded.add(replica.group()));
+        this.replicas = wounded.size();
+        cluster.simulation()
+                .note("%s is lost for good, with %d replicas".formatted(node.name(), replicas));
+        node.crash(SimulatedNode.Crash.POWER);
+        node.wipe();
+        node.start(); // It is refused.
+    }
+
+    /** How many it had. */
+    public int replicas() {
+        return replicas;
+    }
+
+    /** One of its groups that does not have its items on three other nodes; empty if all have. */
+    public Optional<GroupId> unhealed() {
+        while (!wounded.isEmpty() && isHealed(wounded.getFirst())) {
+            wounded.removeFirst();
+        }
+        return Optional.ofNullable(wounded.peekFirst());
+    }
+
+    private boolean isHealed(GroupId group) {
+        List<ReplicaStatus> found =
+                cluster.nodes().stream().flatMap(other -> other.replica(group).stream()).toList();
+        return found.isEmpty() // Its table was deleted.
+                || found.stream().anyMatch(replica -> replica.serves() && isHealed(replica));
+    }
+
+    private boolean isHealed(ReplicaStatus leader) {
+        List<Member> members = leader.configuration().members();
+        return members.size() == MEMBERS
+                && members.stream().allMatch(member -> hasItems(member, leader.group()));
+    }
+
+    private boolean hasItems(Member member, GroupId group) {
+        return member.role() == Member.Role.STORAGE
+                && cluster.node(member.node())
+                        .replica(group)
+                        .filter(ReplicaStatus::whole)
+                        .isPresent();
+    }
+}
