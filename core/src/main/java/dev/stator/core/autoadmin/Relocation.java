@@ -11,15 +11,18 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  * follow them.
  */
 final class Relocation {
-    /** Groups that get another member with items at a time. */
+    /** Groups that get another member with items at a time; see {@link #copiesMax}. */
     static final int MOVES_MAX = 4;
 
     /** The same for members that get the recent log only, or have the items. */
@@ -61,10 +64,19 @@ final class Relocation {
     /** Of the moves, those by which somebody gets the items. */
     private long copies;
 
+    /**
+     * Of those that groups need. A large cluster makes one for each node of a zone: it loses nodes
+     * more often, and has more that can take their replicas.
+     */
+    private long copiesMax;
+
     private long lookAtNanos;
     private long askAtNanos;
     private long coolAtNanos;
     private boolean noting;
+
+    /** Tables whose records name other members than their leaders did at the last look. */
+    private final SequencedSet<TableId> outdated = new LinkedHashSet<>();
 
     /**
      * Until when groups are not looked at, unless nodes change: the last look found nothing to do.
@@ -177,6 +189,11 @@ final class Relocation {
         optional.keySet().retainAll(moves.keySet());
         unreplaced.removeIf(node -> !presence.isAbsent(node));
         copies = moves.keySet().stream().filter(this::isCopied).count();
+        copiesMax =
+                Math.max(
+                        MOVES_MAX,
+                        NodeList.with(NodeRole.STORAGE, presence.all()).size()
+                                / Placement.REPLICAS);
         Load load = load();
         boolean hasStandIns = tenure.records().level() >= FeatureLevel.NODES_JOIN;
         Headroom headroom = tenure.headroom();
@@ -297,7 +314,7 @@ final class Relocation {
         boolean isCopied = step.isPresent() && isCopied(step.get().members(), present);
         boolean hasRoom =
                 known != null
-                        || (moves.size() < STAND_INS_MAX && (!isCopied || copies < MOVES_MAX));
+                        || (moves.size() < STAND_INS_MAX && (!isCopied || copies < copiesMax));
         if (step.isPresent() && hasRoom) {
             copies += isCopied ? 1 : 0;
             moves.put(group, step.get().members());
@@ -368,9 +385,18 @@ final class Relocation {
 
     /** One record at a time: clients' requests have their turn in between. */
     private void noteMembers(TableRecord record) {
-        if (!noting && withPresentMembers(record).isPresent()) {
-            noting = true;
-            tenure.change(record.id(), this::withPresentMembers, () -> noting = false);
+        if (withPresentMembers(record).isPresent()) {
+            outdated.add(record.id());
+            if (!noting) {
+                noteNext();
+            }
+        }
+    }
+
+    private void noteNext() {
+        noting = !outdated.isEmpty();
+        if (noting) {
+            tenure.change(outdated.removeFirst(), this::withPresentMembers, this::noteNext);
         }
     }
 

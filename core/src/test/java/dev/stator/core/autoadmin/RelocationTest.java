@@ -7,6 +7,7 @@ import static dev.stator.core.metadata.SampleTables.route;
 import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest.AddNode;
@@ -30,6 +31,7 @@ import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -105,6 +107,40 @@ class RelocationTest {
         join();
         world.run(10_000);
         assertThat(Set.copyOf(sent(ChangeMembers.class))).hasSize(Relocation.MOVES_MAX);
+    }
+
+    @Test
+    void aLargerClusterCopiesMoreAtATime() {
+        begin();
+        world.changesMembers = false;
+        join();
+        world.ask(new DrainNode(ALPHA, true));
+        for (int i = 0; i < 17; i++) {
+            NodeId node = new NodeId(0x10 + i, 0);
+            world.start(node);
+            world.ask(new AddNode(new ClusterNode(node, "b", "more" + i, "", false)));
+        }
+        world.run(3_000);
+        world.transmitted.clear();
+        world.run(1_000);
+        assertThat(Set.copyOf(sent(ChangeMembers.class))).as("of 21 nodes").hasSize(7);
+    }
+
+    @Test
+    void theRecordsOfAllTablesFollowAtOnce() {
+        begin();
+        join();
+        for (int i = 0; i < 20; i++) {
+            world.ask(new CreateTable(wanted("more-" + i)));
+        }
+        world.run(10_000);
+        world.crash(NODE_A);
+        replacement(ALPHA);
+        world.run(14_000);
+        assertThat(world.host(NODE_B).memDs.tables())
+                .flatMap(TableDescriptor::allPartitions)
+                .flatMap(Members::of)
+                .noneMatch(member -> member.node().equals(NODE_A));
     }
 
     @Test
