@@ -617,18 +617,11 @@ final class Leadership {
         return idleNanos;
     }
 
-    private boolean hasWithdrawn(Progress follower) {
-        return follower.withdrawnIncarnation != 0
-                && follower.withdrawnIncarnation == leases.latestIncarnation(follower.node);
-    }
-
     private long attend(Progress follower, long nowNanos) {
         boolean upToDate = follower.matchLsn == acceptor.log().lastLsn();
-        // One that has withdrawn will not come back to this ballot. Where its grant is needed it is
-        // asked all the same: its refusal brings about the higher ballot in which it may be
-        // counted.
-        boolean counted =
-                follower.holdsGrant(nowNanos) || (hasWithdrawn(follower) && holdsLease(nowNanos));
+        // One that has withdrawn will not come back to this ballot. It is asked all the same: its
+        // refusal brings about a higher one, and had better not meet a write that is under way.
+        boolean counted = follower.holdsGrant(nowNanos);
         boolean told =
                 follower.sentCommittedLsn == acceptor.committedLsn()
                         && follower.sentTrimLsn == retention.trimLsn()

@@ -113,6 +113,27 @@ class LeadershipEndTest extends OneMember {
                 .matches(prepare -> prepare.ballot().isAbove(higher));
     }
 
+    /** Else the next write would meet the refusal, however late, and its outcome be unknown. */
+    @Test
+    void anIdleLeaderWithALeaseAsksWhoHasWithdrawn() {
+        Ballot own = lead();
+        member.group.onFlushed(1);
+        for (NodeId follower : List.of(B, C)) {
+            renewedBy(follower, 1);
+            member.receive(follower, new GroupMessage.Accepted(own, 1, 1, 1, 1));
+        }
+        member.group.onTick(now, true);
+        renewedBy(B, 1, new NodeMessage.GroupBallot(GROUP, own));
+        member.sent.clear();
+        for (int ticks = 0; ticks < 10; ticks++) {
+            renewedBy(B, 1);
+            renewedBy(C, 1);
+            member.group.onTick(now, true);
+        }
+        assertThat(member.group.holdsLease(now)).isTrue();
+        assertThat(member.takeSent(B, GroupMessage.Accept.class)).isNotEmpty();
+    }
+
     /** Else nobody would know what has become of them. */
     @Test
     void whoHandsOverResignsOnceItsWritesAreCommitted() {
