@@ -15,7 +15,7 @@ public record ClusterSize(int nodes, int partitions) {
     public static final int PARTITIONS_MAX = 20_000;
 
     private static final long HEAP_BYTES_MIN = 256L << 20;
-    private static final long HEAP_BYTES_PER_PARTITION = 40_000;
+    private static final long HEAP_BYTES_PER_PARTITION = 80_000;
 
     /** What the MemDS and the auto-admin of each node know of it. */
     private static final long HEAP_BYTES_PER_PARTITION_AND_NODE = 1_000;
