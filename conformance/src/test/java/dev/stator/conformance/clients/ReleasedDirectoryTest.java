@@ -34,7 +34,16 @@ class ReleasedDirectoryTest {
     private static final int ITEMS = 40;
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-2", "format-3", "format-4", "format-5", "format-6"})
+    @ValueSource(
+            strings = {
+                "format-1",
+                "format-2",
+                "format-3",
+                "format-4",
+                "format-5",
+                "format-6",
+                "format-7"
+            })
     void everyItemIsThere(String format, @TempDir Path directory) throws Exception {
         unpack("/released/" + format + ".zip", directory);
         List<Map<String, AttributeValue>> written =

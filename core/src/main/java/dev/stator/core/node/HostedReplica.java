@@ -85,14 +85,6 @@ final class HostedReplica
     private final Freshness freshness = new Freshness();
     private final WakeQueue.Link link = new WakeQueue.Link(this);
 
-    /**
-     * Why this replica cannot go on as it is.
-     *
-     * @param inStore the store's content is damaged, and is to be replaced by a snapshot; else the
-     *     replica stops
-     */
-    private record Defect(String reason, boolean inStore) {}
-
     /** Who waits for an answer, and under what identifier. */
     private record RemoteCaller(Address address, long callId) implements Caller {}
 

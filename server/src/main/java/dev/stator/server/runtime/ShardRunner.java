@@ -12,7 +12,9 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
@@ -159,6 +161,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
      * @param wireBytes see {@link EventLoop#offer}
      */
     public void deliver(Envelope envelope, int wireBytes) {
+        if (envelope.message() instanceof MetadataMessage.GroupsEnded
+                && node.featureLevel() < FeatureLevel.GROUPS_END) {
+            return; // It comes again; the directory is to have the level before the WAL has this.
+        }
         Runnable task = () -> shard.onMessage(envelope, loop.nowNanos());
         if (envelope.message() instanceof Message.BetweenNodes) {
             loop.executeFirst(task);
