@@ -6,6 +6,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionAnswer;
@@ -143,6 +144,7 @@ class NodeRuntimeTest {
         }
         awaitLog(2);
         GroupRanges ended = new GroupRanges(List.of(new GroupRanges.Range(2, 500)));
+        node.raise(FeatureLevel.GROUPS_END);
         send(Address.storage(self), new MetadataMessage.GroupsEnded(ended));
         awaitLog(3);
         CountDownLatch flushed = new CountDownLatch(1);
