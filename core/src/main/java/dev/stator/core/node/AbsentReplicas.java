@@ -46,10 +46,12 @@ final class AbsentReplicas {
 
     private void read(GroupId group, ReadChanges read, Consumer<PartitionResponse> answer) {
         ChangeReading page = new ChangeReading(read);
+        // Only an entry behind the end shows that nothing is missing between the last one and it.
+        long toLsn = read.afterLsn() < read.untilLsn() ? Long.MAX_VALUE : read.untilLsn();
         port.readLog(
                 group,
                 read.afterLsn(),
-                read.untilLsn(),
+                toLsn,
                 new ChangeCollector(page),
                 complete -> answer.accept(page.page(0, missing(read, complete))));
     }

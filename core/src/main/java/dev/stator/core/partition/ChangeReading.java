@@ -43,7 +43,11 @@ public final class ChangeReading {
      * @return whether the next one is wanted
      */
     public boolean offer(LogEntry entry) {
-        if (full() || entry.lsn() > untilLsn) {
+        if (full()) {
+            return false;
+        }
+        if (entry.lsn() > untilLsn) {
+            readToLsn = Math.max(readToLsn, untilLsn); // The stream tells of nothing in between.
             return false;
         }
         Optional<ItemChange> change = StreamEntry.in(entry);
