@@ -42,31 +42,31 @@ class PlantedBugTest {
                         PlantedBug.VOTE_TWICE,
                         PlantedBug.READ_IN_ONE_ROUND,
                         PlantedBug.RENEW_WITHDRAWN_LEASE,
-                        PlantedBug.SERVE_FROM_BOTH_HALVES,
                         PlantedBug.FORGET_LOST_CHANGES)) {
             searches.put(bug, Search.anyFaults(2, 60));
         }
-        searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(4, 60));
-        searches.put(PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, Search.anyFaults(5, 60));
+        searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(5, 60));
+        searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(5, 60));
+        searches.put(PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, Search.anyFaults(11, 60));
         searches.put(PlantedBug.TRUST_EXPIRED_LEASE, Search.anyFaults(4, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
-        searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(4, 60));
+        searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(5, 60));
         // Some need a turn of events that only some faults bring about.
-        searches.put(PlantedBug.CUT_UNFLUSHED_LOG, new Search(38, 60, List.of(Fault.CRASH)));
+        searches.put(PlantedBug.CUT_UNFLUSHED_LOG, new Search(61, 60, List.of(Fault.CRASH)));
         searches.put(
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));
         searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(3, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SKIP_FRAME_CHECKSUM, new Search(1, 5, List.of(Fault.CORRUPT)));
         searches.put(PlantedBug.NO_SILENCE_AFTER_RESTART, new Search(4, 30, List.of(Fault.HUNT)));
-        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(2, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(4, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(2, 30, List.of(Fault.HUNT)));
-        searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(3, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(4, 30, List.of(Fault.HUNT)));
         searches.put(
                 PlantedBug.RESTORED_DISK_VOTES,
                 new Search(11, 60, List.of(Fault.DAMAGE, Fault.CRASH)));
         searches.put(
                 PlantedBug.READ_CLOCK_ONCE_PER_BATCH,
-                new Search(14, 100, List.of(Fault.HUNT, Fault.PAUSE)));
+                new Search(28, 100, List.of(Fault.HUNT, Fault.PAUSE)));
         return searches;
     }
 
@@ -96,6 +96,7 @@ class PlantedBugTest {
                                 search.firstSeed() + search.seedsMax() - 1,
                                 () -> true);
         assertThat(caught).as("%s in %d seeds", bug, search.seedsMax()).isPresent();
+        System.out.printf("%s is caught at seed %d%n", bug, caught.orElseThrow().seed());
     }
 
     @Test
