@@ -33,7 +33,7 @@ final class RecentRoutes {
                 : null;
     }
 
-    /** What was found in the blocks that were named last. */
+    /** Remembers a route of the blocks that {@link #find} has been given. */
     void put(TableId owner, PlacementKey key, PartitionRoute route) {
         int slot = slot(owner, key);
         owners[slot] = owner.value();
