@@ -37,10 +37,13 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, SEEDS / 2 + 1})
     void nothingIsViolatedWhateverGoesWrong(long first) {
-        SeedSweep sweep = new SeedSweep(RunOptions.DEFAULT, 1, true, verdict -> {});
+        List<String> digests = new ArrayList<>();
+        SeedSweep sweep =
+                new SeedSweep(RunOptions.DEFAULT, 1, true, each -> digests.add(each.digest()));
         Optional<Verdict> failed = sweep.run(first, first + SEEDS / 2 - 1, () -> true);
         failed.ifPresent(SimulationTest::passes);
         assertThat(failed).isEmpty();
+        assertThat(digests).as("each seed has a history of its own").doesNotHaveDuplicates();
     }
 
     /**
@@ -61,7 +64,7 @@ class SimulationTest {
 
     @Test
     void oneSeedIsOneHistory() {
-        assertThat(history(5)).isEqualTo(history(5)).isNotEqualTo(history(6));
+        assertThat(history(5)).isEqualTo(history(5));
     }
 
     /** All that a seed prints. */

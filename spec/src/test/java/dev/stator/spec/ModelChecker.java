@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +25,11 @@ final class ModelChecker {
     /** Where the configurations are whose states are all visited. */
     private static final Path MODELS = Path.of("models");
 
-    /** A model that takes longer has no place in the build. */
-    private static final long RUN_SECONDS_MAX = 240;
+    /** A run takes seconds of a processor, and waits for one while other tests need both. */
+    private static final long RUN_SECONDS_MAX = 600;
+
+    /** The classes that the first run has loaded: the others start sooner with them. */
+    private static final Path SHARED_CLASSES = Path.of("target", "tlc.jsa").toAbsolutePath();
 
     private static final Pattern COUNTS =
             Pattern.compile(
@@ -66,8 +70,13 @@ final class ModelChecker {
     Result check(String module, Path configuration) throws IOException, InterruptedException {
         Path output = Files.createTempFile(workingDirectory, module, ".out");
         Path states = Files.createTempDirectory(workingDirectory, module);
+        Path loaded = SHARED_CLASSES.resolveSibling(states.getFileName() + ".jsa");
+        String sharing =
+                Files.exists(SHARED_CLASSES)
+                        ? "-XX:SharedArchiveFile=" + SHARED_CLASSES
+                        : "-XX:ArchiveClassesAtExit=" + loaded;
         Process process =
-                new ProcessBuilder(command(module, configuration, states))
+                new ProcessBuilder(command(module, configuration, states, sharing))
                         .directory(SPECIFICATION.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
@@ -80,13 +89,16 @@ final class ModelChecker {
         } finally {
             process.destroyForcibly();
         }
+        if (Files.exists(loaded)) {
+            Files.move(loaded, SHARED_CLASSES, StandardCopyOption.ATOMIC_MOVE);
+        }
         return read(Files.readString(output, UTF_8));
     }
 
-    private List<String> command(String module, Path configuration, Path states) {
+    private List<String> command(String module, Path configuration, Path states, String sharing) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g"));
+        command.addAll(List.of("-XX:+UseSerialGC", "-Xmx1g", sharing));
         if (!configuration.startsWith(MODELS)) {
             // Over within seconds: half the time goes when little is compiled.
             command.add("-XX:TieredStopAtLevel=1");

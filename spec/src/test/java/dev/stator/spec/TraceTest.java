@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,13 @@ class TraceTest {
     @TempDir Path directory;
 
     private record Recorded(List<ProtocolStep> steps, TraceModule module) {}
+
+    /** Several tests look at the same histories of the code as it is. */
+    private static final Map<Long, Recorded> UNPLANTED = new ConcurrentHashMap<>();
+
+    private static Recorded record(long seed) {
+        return UNPLANTED.computeIfAbsent(seed, _ -> record(seed, PlantedBug.NONE));
+    }
 
     private static Recorded record(long seed, PlantedBug bug) {
         RunOptions options =
@@ -89,7 +97,7 @@ class TraceTest {
         for (long seed = 1;
                 seed <= SEEDS_MIN || (seed <= SEEDS_MAX && !(restarted && leadersMost > 1));
                 seed++) {
-            Recorded recorded = record(seed, PlantedBug.NONE);
+            Recorded recorded = record(seed);
             restarted |=
                     recorded.steps().stream().anyMatch(ProtocolStep.Restarted.class::isInstance);
             leadersMost = Math.max(leadersMost, leaders(recorded.steps()));
@@ -139,7 +147,7 @@ class TraceTest {
 
     @Test
     void aHistoryFromWhichASyncIsLeftOutIsNot() throws Exception {
-        Recorded recorded = record(1, PlantedBug.NONE);
+        Recorded recorded = record(1);
         List<ProtocolStep> steps = new ArrayList<>(recorded.steps());
         int confirmed = 0;
         while (!(steps.get(confirmed) instanceof ProtocolStep.SentAccepted)) {
@@ -160,7 +168,7 @@ class TraceTest {
     @Test
     void aVoteBelowThePromisedBallotIsNot() throws Exception {
         for (long seed = 1; seed <= SEEDS_MAX; seed++) {
-            Recorded recorded = record(seed, PlantedBug.NONE);
+            Recorded recorded = record(seed);
             List<ProtocolStep> steps = new ArrayList<>(recorded.steps());
             int forged = forgeLateVote(steps);
             if (forged > 0) {

@@ -8,6 +8,7 @@ import dev.stator.tools.poweroff.PowerOffRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,16 +23,11 @@ class PowerOffTest {
     private static final long SEED_OF_ALL = 19;
 
     private static final List<String> PROGRAM =
-            List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "--enable-native-access=ALL-UNNAMED",
-                    "--sun-misc-unsafe-memory-access=allow",
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "-cp",
-                    System.getProperty(
-                            "surefire.test.class.path", System.getProperty("java.class.path")),
-                    "dev.stator.server.cli.Main");
+            Stream.concat(
+                            ThreeProcesses.JAVA.stream(),
+                            Stream.of(
+                                    "-cp", ThreeProcesses.CLASS_PATH, "dev.stator.server.cli.Main"))
+                    .toList();
 
     private final List<String> events = new ArrayList<>();
 

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -39,7 +40,18 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 final class ThreeProcesses {
     static final List<String> NAMES = List.of("alpha", "beta", "gamma");
 
-    private static final String CLASS_PATH =
+    /** Starts a virtual machine that lives for seconds, beside others. */
+    static final List<String> JAVA =
+            List.of(
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-Djava.library.path="
+                            + Path.of("../server/target/lib/native").toAbsolutePath(),
+                    "--enable-native-access=ALL-UNNAMED",
+                    "--sun-misc-unsafe-memory-access=allow");
+
+    static final String CLASS_PATH =
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
 
     private static final long EXIT_SECONDS_MAX = 30;
@@ -50,7 +62,7 @@ final class ThreeProcesses {
     private final Path config;
     private final Map<String, URI> endpoints = new LinkedHashMap<>();
     private final Map<String, InetSocketAddress> rpcAddresses = new LinkedHashMap<>();
-    private final Map<String, Process> processes = new LinkedHashMap<>();
+    private final Map<String, Process> processes = new ConcurrentHashMap<>();
 
     /** The nodes as files list them. */
     private final Map<String, String> entries = new LinkedHashMap<>();
@@ -146,15 +158,8 @@ final class ThreeProcesses {
     }
 
     private List<String> command(String classPath, String name) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(
-                List.of(
-                        "-Xmx512m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow"));
+        List<String> command = new ArrayList<>(JAVA);
+        command.add("-Xmx512m");
         command.addAll(javaOptions);
         command.addAll(List.of("-cp", classPath, "dev.stator.server.cli.Main", name));
         return command;
@@ -197,6 +202,10 @@ final class ThreeProcesses {
     /** Waits until a node has ended by itself. */
     boolean ends(String name) throws InterruptedException {
         return process(name).waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    boolean isAlive(String name) {
+        return process(name).isAlive();
     }
 
     private Process process(String name) {

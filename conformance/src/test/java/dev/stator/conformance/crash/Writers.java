@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Puts one new item after the other through each node, and remembers what was acknowledged. */
 final class Writers {
-    /** A refused connection comes back at once; the processor is for those that start. */
-    private static final long BACK_OFF_NANOS = 10_000_000;
+    /** After a failure, and after each write while a node starts: the processors are for it. */
+    private static final long BACK_OFF_NANOS = 40_000_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -37,14 +38,17 @@ final class Writers {
     private static final class Tally {
         private final AtomicInteger acknowledged = new AtomicInteger();
         private final LongAccumulator longestWaitNanos = new LongAccumulator(Math::max, 0);
+
+        /** Whether the last request found nobody who listens. */
+        private volatile boolean refused;
     }
 
     Writers(KeyedTable table, ThreeProcesses cluster, int perNode) {
         this.table = table;
         this.cluster = cluster;
+        ThreeProcesses.NAMES.forEach(node -> tallies.put(node, new Tally()));
         for (String node : ThreeProcesses.NAMES) {
-            Tally tally = new Tally();
-            tallies.put(node, tally);
+            Tally tally = tally(node);
             for (int i = 0; i < perNode; i++) {
                 String writer = node + "-" + i;
                 threads.add(
@@ -70,12 +74,22 @@ final class Writers {
                     long now = System.nanoTime();
                     tally.longestWaitNanos.accumulate(now - lastNanos);
                     lastNanos = now;
+                    tally.refused = false;
+                    if (isOneStarting()) {
+                        LockSupport.parkNanos(BACK_OFF_NANOS);
+                    }
                 } catch (SdkException notAcknowledged) {
                     // Whether it was done is unknown; the next key is another.
+                    tally.refused = notAcknowledged.getCause() instanceof ConnectException;
                     LockSupport.parkNanos(BACK_OFF_NANOS);
                 }
             }
         }
+    }
+
+    private boolean isOneStarting() {
+        return ThreeProcesses.NAMES.stream()
+                .anyMatch(node -> tally(node).refused && cluster.isAlive(node));
     }
 
     Set<String> acknowledged() {
