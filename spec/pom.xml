@@ -11,6 +11,10 @@
   <name>Stator specification</name>
   <description>The replication in TLA+, and the tests in which TLC checks it.</description>
 
+  <properties>
+    <jvm>${project.basedir}/../bin/java-when-idle</jvm>
+  </properties>
+
   <dependencies>
     <!-- For traces: their steps, and the simulator that records them. Nothing depends on this module. -->
     <dependency><groupId>dev.stator</groupId><artifactId>stator-simulator</artifactId><scope>test</scope></dependency>
