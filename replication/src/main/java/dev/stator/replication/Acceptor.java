@@ -549,9 +549,9 @@ final class Acceptor {
     void trimTo(long lsn) {
         trimLsn = Math.max(trimLsn, lsn);
         long toLsn = Math.min(storeLost ? trimLsn : Math.min(trimLsn, flushedLsn), committedLsn);
-        if (toLsn > log.baseLsn()) {
-            port.cuts(toLsn);
-            log.trimTo(toLsn);
+        long releasedLsn = toLsn > log.baseLsn() ? port.cuts(toLsn) : toLsn;
+        if (releasedLsn > log.baseLsn()) {
+            log.trimTo(releasedLsn);
         }
     }
 }

@@ -48,8 +48,14 @@ public interface GroupPort {
     /** A member whose node is heard does not answer: perhaps it is not there any more. */
     default void unanswered(NodeId member) {}
 
-    /** The log is about to be cut up to an LSN; what a member lacks of that may go into files. */
-    default void cuts(long toLsn) {}
+    /**
+     * The log is to be cut up to an LSN; what a member lacks of that may go into files.
+     *
+     * @return up to where it is cut; for the rest this is called again with each tick
+     */
+    default long cuts(long toLsn) {
+        return toLsn;
+    }
 
     /** Whether there are such files. */
     default boolean hasBacklog() {

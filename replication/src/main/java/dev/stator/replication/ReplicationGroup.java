@@ -691,6 +691,7 @@ public final class ReplicationGroup {
      *     more, or again.
      */
     public long onTick(long nowNanos, boolean mayCampaign) {
+        acceptor.trimTo(0); // What the port has held back.
         long idleNanos = tick(nowNanos, mayCampaign);
         checkLeadership();
         return idleNanos;

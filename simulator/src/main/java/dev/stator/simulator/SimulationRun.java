@@ -78,6 +78,7 @@ public final class SimulationRun {
     private final Workload workload;
     private final Nemesis nemesis;
     private final Optional<LargeCluster> large;
+    private final boolean indexed;
     private final boolean streamed;
     private final boolean moving;
     private final boolean rolling;
@@ -104,6 +105,7 @@ public final class SimulationRun {
         this.checkers =
                 new Checkers(simulation, new Guarantees(simulation, swarm.clocksWithinBound()));
         this.streamed = swarm.streamed() || options.bug().needsStreams();
+        this.indexed = swarm.indexed() || options.bug().needsIndexes();
         this.moving = swarm.moving() || options.bug().needsMoves();
         boolean mustRoll = options.bug().needsRollOver();
         this.rolling = streamed && (swarm.rolling() || mustRoll);
@@ -154,7 +156,7 @@ public final class SimulationRun {
             return verdict();
         }
         large.ifPresent(all -> all.build(workload));
-        cluster.splitUpTo(swarm.indexed() ? INDEXED_PARTITIONS_MAX : PARTITIONS_MAX);
+        cluster.splitUpTo(indexed ? INDEXED_PARTITIONS_MAX : PARTITIONS_MAX);
         workload.start(options.clients());
         Optional<StreamReading> reader =
                 rolling ? Optional.of(workload.followStreams()) : Optional.empty();
@@ -207,7 +209,7 @@ public final class SimulationRun {
         if (swarm.bulk()) {
             workload.addBulk();
         }
-        if (swarm.indexed()) {
+        if (indexed) {
             workload.addIndexes();
         }
         if (swarm.transacted()) {
@@ -320,7 +322,7 @@ public final class SimulationRun {
                         checkers.eventual().stalestNanos() / (double) SECOND,
                         workload.tablesUsed(),
                         checkers.undecidedItems()));
-        if (swarm.indexed()) {
+        if (indexed) {
             summary.add(
                     "indexes    %d entries read, %d walks compared with the table"
                             .formatted(

@@ -73,7 +73,7 @@ class PlantedBugTest {
     /**
      * Bugs are looked for side by side, so that no search begins a history beyond the last. Those
      * of snapshots are found by {@code SnapshotCopyTest}, that of backlogs by {@code
-     * BacklogCatchUpTest}.
+     * BacklogCatchUpTest}, that of indexes by {@code LaggingIndexTest}.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
@@ -84,7 +84,8 @@ class PlantedBugTest {
                 "NONE",
                 "SNAPSHOT_AHEAD_OF_POSITION",
                 "RESUME_ANOTHER_SNAPSHOT",
-                "KEEP_ENTRY_WITHOUT_CONTENT"
+                "KEEP_ENTRY_WITHOUT_CONTENT",
+                "SKIP_SWEEP"
             })
     void aPlantedBugIsCaught(PlantedBug bug) {
         Search search = SEARCHES.getOrDefault(bug, Search.anyFaults(1, 0));

@@ -42,7 +42,8 @@ class ReleasedDirectoryTest {
                 "format-4",
                 "format-5",
                 "format-6",
-                "format-7"
+                "format-7",
+                "format-8"
             })
     void everyItemIsThere(String format, @TempDir Path directory) throws Exception {
         unpack("/released/" + format + ".zip", directory);

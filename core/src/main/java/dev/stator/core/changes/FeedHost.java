@@ -10,13 +10,17 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * What a propagator asks of the replica beside which it works. All calls are made by the group's
  * owner thread, completions come back on it, and never from within the call.
  */
 public interface FeedHost {
+    /** A page ends with the record or item that reaches this many bytes of stored form. */
+    int PAGE_BYTES = 128 << 10;
 
     ReplicaDescriptor partition();
 
@@ -34,6 +38,25 @@ public interface FeedHost {
 
     /** A committed entry that is in memory. */
     LogEntry committed(long lsn);
+
+    /**
+     * Reads a page of committed entries that are in memory no more from the node's files.
+     *
+     * @param then given them without a gap; none where the files lack the first one
+     */
+    void readBacklog(TableId index, long afterLsn, long toLsn, Consumer<List<LogEntry>> then);
+
+    /** The other storage replicas of the partition. */
+    List<NodeId> otherMembers();
+
+    /** Whether nobody else can lead at this moment. */
+    boolean serves();
+
+    /** Has later change records kept in the log alone, if all nodes can read them there. */
+    void endRows();
+
+    /** This leader has begun to repair an index, or is done with it. */
+    void repairs(TableId index, boolean repairs);
 
     /** What there is of change records at the last committed entry. */
     Records records();

@@ -5,8 +5,11 @@ import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.FeedPosition;
+import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.ListEntries;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
@@ -37,7 +40,7 @@ final class FeedTarget {
     private final List<NodeId> members = new ArrayList<>();
     private int member;
     private @Nullable FeedPosition position;
-    private @Nullable TakeChanges unanswered;
+    private @Nullable IndexMessage unanswered;
     private @Nullable FeedPosition wanted;
     private long sendAtNanos;
 
@@ -96,8 +99,27 @@ final class FeedTarget {
         if (from == null) {
             throw new IllegalStateException("nobody knows where the index is");
         }
-        Command command = new Command.IndexChanges(host.partition().group(), to, changes);
-        begin(from, to, Bytes.wrap(CommandCodec.encode(command)));
+        // A position that a split has left behind has the range from before it.
+        FeedPosition own = to.withUnswept(to.unswept().flatMap(range::intersect));
+        Command command = new Command.IndexChanges(host.partition().group(), own, changes);
+        begin(from, own, Bytes.wrap(CommandCodec.encode(command)));
+    }
+
+    /** Asks for the first entries of a part of its range. */
+    void list(KeyRange part, List<String> keyNames) {
+        wanted = null;
+        unanswered =
+                new ListEntries(host.newCallId(), group, host.partition().group(), part, keyNames);
+        transmit(unanswered);
+    }
+
+    /** Whether this is the answer to {@link #list}. */
+    boolean listed(EntriesListed answer) {
+        boolean isAwaited = unanswered != null && answer.callId() == unanswered.callId();
+        if (isAwaited) {
+            forget();
+        }
+        return isAwaited;
     }
 
     private void begin(FeedPosition from, @Nullable FeedPosition to, Bytes command) {
@@ -107,14 +129,14 @@ final class FeedTarget {
         transmit(unanswered);
     }
 
-    private void transmit(TakeChanges message) {
+    private void transmit(IndexMessage message) {
         sendAtNanos = host.nowNanos() + RESEND_NANOS;
         host.send(members.get(member), message);
     }
 
     /** Repeats what was not answered. */
     void tick() {
-        TakeChanges message = unanswered;
+        IndexMessage message = unanswered;
         if (message != null && host.nowNanos() - sendAtNanos >= 0) {
             member = (member + 1) % members.size();
             transmit(message);
@@ -128,7 +150,7 @@ final class FeedTarget {
     }
 
     Answer taken(ChangesTaken answer) {
-        TakeChanges message = unanswered;
+        IndexMessage message = unanswered;
         if (message == null || answer.callId() != message.callId()) {
             return Answer.STRANGE;
         }
@@ -139,7 +161,7 @@ final class FeedTarget {
     }
 
     void notTaken(ChangesNotTaken answer) {
-        TakeChanges message = unanswered;
+        IndexMessage message = unanswered;
         if (message == null || answer.callId() != message.callId()) {
             return;
         }

@@ -3,27 +3,26 @@ package dev.stator.core.changes;
 import dev.stator.core.changes.Propagator.Lag;
 import dev.stator.core.format.ChangeRecord;
 import dev.stator.core.format.Command.Change;
-import dev.stator.core.format.EncodedCommand;
-import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.format.TableCatalog;
-import dev.stator.core.partition.PartitionHost.Collector;
-import dev.stator.core.partition.PartitionHost.ScanEnd;
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.FeedPosition;
+import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.LogTold;
 import dev.stator.model.Item;
 import dev.stator.model.capacity.IndexEntry;
-import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
-import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +31,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,11 +45,13 @@ import org.jspecify.annotations.Nullable;
  *                                       └─────a target is elsewhere: read it anew─────┘
  * </pre>
  *
- * <p>One page is under way at a time, of change records or, while the index is being made, of items
- * (backfill), in turn. A target whose position is past a record or an item is not told of it again.
+ * <p>One page is under way at a time, of change records or, while the index is being made or
+ * repaired, of items (backfill), in turn. A target whose position is past a record or an item is
+ * not told of it again.
  *
  * <p>Records are taken from the log as soon as they are committed, while it is in memory, and else
- * from the store. What is committed stays so whoever leads: an index never gets ahead of its table.
+ * by a {@link RecordFinder}. What is committed stays so whoever leads: an index never gets ahead of
+ * its table.
  *
  * <p><b>Why backfill and changes do not disturb each other.</b> A page of items is read when all
  * change records up to some LSN are in the index, and is sent before any later one. So what it says
@@ -59,16 +61,19 @@ import org.jspecify.annotations.Nullable;
  * another position, unless no record since then concerns that target. And a leader that was
  * deposed, and learns where the index has got to without it, reads no items while its store lags
  * behind that.
+ *
+ * <p><b>Repair.</b> Where no member has the next records, each target is moved past all that is
+ * committed, to a position that says so. It then gets all items as in a backfill, and a {@link
+ * Sweep} deletes what is left over; pages of both stand among the records as above. The positions
+ * are all that the next leader needs. Items are read for a repair only under the lease: every later
+ * leader then finds the repair, and does not split the partition before it is done. Else a late
+ * page could undo what a child has told the index.
  */
 final class IndexFeed {
-    /** A page ends with the record or item that reaches this many bytes of stored form... */
-    static final int PAGE_BYTES = 128 << 10;
-
-    /** ...or with this many of them. */
-    static final int PAGE_COUNT = 1_000;
-
     private final FeedHost host;
     private final IndexEntries entries;
+    private final KeySchema tableKey;
+    private final RecordFinder finder;
     private final TableId id;
 
     /** Records up to this one are not for the index. */
@@ -80,6 +85,9 @@ final class IndexFeed {
     private boolean backfillIsNext;
     private State state = State.ASKING;
     private boolean closed;
+
+    /** Whether the host was told that a repair has begun, and not yet that it is done. */
+    private boolean toldRepair;
 
     /** What follows from the records up to here is in the index. */
     private long doneLsn;
@@ -112,6 +120,8 @@ final class IndexFeed {
         this.host = host;
         this.entries = new IndexEntries(catalog.schema().key(), index);
         this.id = index.placement().id();
+        this.tableKey = catalog.schema().key();
+        this.finder = new RecordFinder(host, id);
         this.sinceLsn = catalog.since().getOrDefault(id, 0L);
         this.doneLsn = host.records().trimmedLsn();
         this.doneBytes = host.records().trimmedBytes();
@@ -157,7 +167,8 @@ final class IndexFeed {
     }
 
     Lag lag() {
-        return lag.read(host.records().recordedBytes(), doneBytes, host.nowNanos());
+        return lag.read(host.records().recordedBytes(), doneBytes, host.nowNanos())
+                .withRepair(repairs());
     }
 
     /** Of all records up to {@link #doneLsn}. */
@@ -171,7 +182,21 @@ final class IndexFeed {
      */
     boolean isBackfilled() {
         boolean isCurrent = doneLsn >= itemsLsn || doneBytes == host.records().recordedBytes();
-        return isCurrent && hasAllItems();
+        return isCurrent && hasAllItems() && !repairs();
+    }
+
+    boolean knowsPositions() {
+        return state != State.ASKING;
+    }
+
+    boolean repairs() {
+        for (FeedTarget target : targets) {
+            FeedPosition position = target.position();
+            if (position != null && position.isInRepair()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasAllItems() {
@@ -189,6 +214,7 @@ final class IndexFeed {
      */
     boolean advance() {
         targets.forEach(FeedTarget::tick);
+        finder.tick();
         if (state == State.ASKING) {
             ask();
         }
@@ -199,7 +225,22 @@ final class IndexFeed {
         }
         tellProgress();
         lag.note(host.records().recordedBytes(), doneBytes, host.nowNanos());
-        return state != State.IDLE;
+        if (repairs() != toldRepair) {
+            toldRepair = !toldRepair;
+            host.repairs(id, toldRepair);
+        }
+        return state != State.IDLE || toldRepair;
+    }
+
+    /** For the end of a read: nothing happens where the feed was closed meanwhile. */
+    private <T> Consumer<T> thenSends(Consumer<T> send) {
+        return read -> {
+            if (!closed) {
+                state = State.SENDING;
+                send.accept(read);
+                advance();
+            }
+        };
     }
 
     private void endPage() {
@@ -235,10 +276,16 @@ final class IndexFeed {
     }
 
     private void readNext() {
-        boolean hasRecords = host.records().recordedBytes() > doneBytes;
-        boolean lacksItems = backfills && !hasAllItems();
+        Records records = host.records();
+        if (doneBytes == records.trimmedBytes()) {
+            doneLsn = Math.max(doneLsn, records.trimmedLsn()); // The log may be cut up to there.
+        }
+        boolean hasRecords = records.recordedBytes() > doneBytes;
+        boolean repairs = repairs();
+        boolean lacksItems = repairs || (backfills && !hasAllItems());
         long to = lacksItems ? host.appliedLsn() : host.committedLsn();
-        if (lacksItems && isAsNewAsIndex() && (backfillIsNext || !hasRecords)) {
+        boolean mayReadItems = lacksItems && isAsNewAsIndex() && (!repairs || host.serves());
+        if (mayReadItems && (backfillIsNext || !hasRecords)) {
             backfillIsNext = false;
             readItems();
         } else if (hasRecords && to > doneLsn) {
@@ -268,44 +315,34 @@ final class IndexFeed {
     // ---- Change records
 
     private void readRecords(long to) {
-        Records records = new Records();
+        RecordPage page = new RecordPage(doneLsn, doneBytes);
         if (host.remembersAfter(doneLsn)) {
-            long bytes = doneBytes;
-            for (long lsn = doneLsn + 1; lsn <= to && !records.full(); lsn++) {
-                Optional<ChangeRecord> record = recordIn(host.committed(lsn), bytes);
-                if (record.isPresent()) {
-                    records.take(record.get());
-                    records.count(record.get().recordedBytes() - bytes);
-                    bytes = record.get().recordedBytes();
-                }
+            while (page.lsn() < to && !page.full()) {
+                page.offer(host.committed(page.lsn() + 1));
             }
             state = State.SENDING;
-            send(records, to);
-            return;
+            send(page);
+        } else {
+            state = State.READING;
+            finder.read(
+                    page, to, thenSends(found -> found.ifPresentOrElse(this::send, this::repair)));
         }
-        state = State.READING;
-        long applied = Math.min(to, host.appliedLsn());
-        host.scan(
-                StoreKey.changes(host.partition().group(), doneLsn, applied),
-                records,
-                new Read(records) {
-                    @Override
-                    void sound() {
-                        send(records, applied);
-                    }
-                });
     }
 
-    private static Optional<ChangeRecord> recordIn(LogEntry entry, long recordedBefore) {
-        return entry.kind() == LogEntry.Kind.COMMAND
-                ? ChangeRecord.in(entry.lsn(), EncodedCommand.of(entry.payload()), recordedBefore)
-                : Optional.empty();
+    private void send(RecordPage page) {
+        pageLsn = page.lsn();
+        pageBytes = page.recordedBytes();
+        sendChanges(page.found());
     }
 
-    private void send(Records records, long to) {
-        pageLsn = records.full() ? records.lastLsn : to;
-        pageBytes = records.found.isEmpty() ? doneBytes : records.lastBytes;
-        sendChanges(records.found);
+    private void repair() {
+        pageLsn = host.committedLsn();
+        pageBytes = host.records().recordedBytes();
+        for (FeedTarget target : targets) {
+            if (Objects.requireNonNull(target.position()).lsn() < pageLsn) {
+                target.send(FeedPosition.ofRepair(pageLsn, target.range()), List.of());
+            }
+        }
     }
 
     private void sendChanges(List<ChangeRecord> records) {
@@ -363,34 +400,30 @@ final class IndexFeed {
 
     private void readItems() {
         state = State.READING;
+        pageLsn = doneLsn;
+        pageBytes = doneBytes;
         KeyRange own = host.partition().range();
-        PlacementKey from = own.from();
-        @Nullable PlacementKey least = leastBackfilled();
-        if (least != null && least.compareTo(from) > 0) {
-            from = least;
+        PlacementKey least = leastBackfilled();
+        if (least == null) {
+            beginSweep();
+            return;
         }
-        KeyRange rest = new KeyRange(from, own.to());
-        Items items = new Items();
-        long tableId = host.partition().tableId();
-        host.scan(
-                new StoreRange(StoreKey.from(tableId, rest), StoreKey.toExclusive(tableId, rest)),
-                items,
-                new Read(items) {
-                    @Override
-                    void sound() {
-                        itemsLsn = host.appliedLsn();
-                        pageLsn = doneLsn;
-                        pageBytes = doneBytes;
-                        sendItems(items);
-                    }
-                });
+        // A partition that was split since may end below it.
+        KeyRange rest =
+                own.intersect(new KeyRange(least, null))
+                        .orElse(new KeyRange(own.from(), own.from()));
+        ItemPage.read(host, rest, thenSends(this::sendItems));
+    }
+
+    private boolean lacksItems(FeedPosition position) {
+        return !position.backfilled() && (backfills || position.isInRepair());
     }
 
     private @Nullable PlacementKey leastBackfilled() {
         PlacementKey least = null;
         for (FeedTarget target : targets) {
             FeedPosition position = Objects.requireNonNull(target.position());
-            if (!position.backfilled()
+            if (lacksItems(position)
                     && (least == null || position.backfilledTo().compareTo(least) < 0)) {
                 least = position.backfilledTo();
             }
@@ -398,17 +431,20 @@ final class IndexFeed {
         return least;
     }
 
-    private void sendItems(Items items) {
+    private void sendItems(ItemPage items) {
+        itemsLsn = host.appliedLsn();
         PlacementKey to =
-                items.full() ? items.found.getLast().key().next() : host.partition().range().from();
+                items.full()
+                        ? items.found().getLast().key().next()
+                        : host.partition().range().from();
         for (FeedTarget target : targets) {
             FeedPosition position = Objects.requireNonNull(target.position());
             boolean isPast = items.full() && position.backfilledTo().compareTo(to) >= 0;
-            if (position.backfilled() || isPast) {
+            if (!lacksItems(position) || isPast) {
                 continue;
             }
             List<Change> changes = new ArrayList<>();
-            for (Found found : items.found) {
+            for (ItemPage.Found found : items.found()) {
                 Optional<IndexEntry> entry = entries.of(found.item().item());
                 if (entry.isPresent()
                         && found.key().compareTo(position.backfilledTo()) >= 0
@@ -416,116 +452,55 @@ final class IndexFeed {
                     changes.add(put(entry.get(), found.item().timestampMicros()));
                 }
             }
-            target.send(new FeedPosition(position.lsn(), to, !items.full()), changes);
+            target.send(
+                    new FeedPosition(position.lsn(), to, !items.full(), position.unswept()),
+                    changes);
         }
+    }
+
+    // ---- Entries that are left over
+
+    private void beginSweep() {
+        for (FeedTarget target : targets) {
+            FeedPosition position = Objects.requireNonNull(target.position());
+            if (position.isInRepair()) {
+                Optional<KeyRange> unswept = position.unswept().flatMap(target.range()::intersect);
+                if (unswept.isPresent()) {
+                    target.list(unswept.get(), entries.keyNames());
+                } else {
+                    state = State.SENDING;
+                    target.send(position, List.of());
+                }
+                return;
+            }
+        }
+    }
+
+    private void sweep(FeedTarget target, EntriesListed page) {
+        FeedPosition position = Objects.requireNonNull(target.position());
+        Sweep sweep = new Sweep(host, tableKey, entries);
+        FeedPosition next =
+                position.withUnswept(sweep.rest(position.unswept().orElseThrow(), page));
+        sweep.check(page.keys().iterator(), thenSends(deletes -> target.send(next, deletes)));
     }
 
     // ---- Answers
 
-    void taken(ChangesTaken answer) {
+    void answered(NodeId from, IndexMessage answer) {
+        if (answer instanceof LogTold told) {
+            finder.told(from, told);
+            return;
+        }
         for (FeedTarget target : targets) {
-            if (target.taken(answer) == FeedTarget.Answer.ELSEWHERE) {
+            if (answer instanceof ChangesNotTaken notTaken) {
+                target.notTaken(notTaken);
+            } else if (answer instanceof EntriesListed page && target.listed(page)) {
+                sweep(target, page);
+            } else if (answer instanceof ChangesTaken taken
+                    && target.taken(taken) == FeedTarget.Answer.ELSEWHERE) {
                 targets.forEach(FeedTarget::forget);
                 state = State.IDLE;
             }
-        }
-    }
-
-    void notTaken(ChangesNotTaken answer) {
-        for (FeedTarget target : targets) {
-            target.notTaken(answer);
-        }
-    }
-
-    // ---- Reading
-
-    /** What a scan comes to. */
-    private abstract class Read implements ScanEnd {
-        private final Page page;
-
-        Read(Page page) {
-            this.page = page;
-        }
-
-        abstract void sound();
-
-        @Override
-        public void done() {
-            if (closed) {
-                return;
-            }
-            if (page.corruptKey != null) {
-                host.corrupt(page.corruptKey, page.corruptDetail);
-                return;
-            }
-            state = State.SENDING;
-            sound();
-            advance();
-        }
-
-        @Override
-        public void damaged() {} // The host takes this replica's content away.
-    }
-
-    /** Collects a page. Used by one thread at a time. */
-    private abstract static class Page implements Collector {
-        private long bytes;
-        private int count;
-        private byte @Nullable [] corruptKey;
-        private String corruptDetail = "";
-
-        boolean full() {
-            return bytes >= PAGE_BYTES || count >= PAGE_COUNT;
-        }
-
-        @Override
-        public boolean collect(byte[] key, byte[] value) {
-            try {
-                add(key, value);
-            } catch (MalformedEncodingException e) {
-                corruptKey = key;
-                corruptDetail = String.valueOf(e.getMessage());
-                return false;
-            }
-            count(value.length);
-            return !full();
-        }
-
-        void count(long bytesOfOne) {
-            bytes += bytesOfOne;
-            count++;
-        }
-
-        abstract void add(byte[] key, byte[] value);
-    }
-
-    private static final class Records extends Page {
-        private final List<ChangeRecord> found = new ArrayList<>();
-        private long lastLsn;
-        private long lastBytes;
-
-        @Override
-        void add(byte[] key, byte[] value) {
-            take(ChangeRecord.read(key, value));
-        }
-
-        void take(ChangeRecord record) {
-            found.add(record);
-            lastLsn = record.lsn();
-            lastBytes = record.recordedBytes();
-        }
-    }
-
-    private record Found(PlacementKey key, StoredItem item) {}
-
-    private static final class Items extends Page {
-        private final List<Found> found = new ArrayList<>();
-
-        @Override
-        void add(byte[] key, byte[] value) {
-            StoredItem item = StoredItem.parse(value);
-            item.item();
-            found.add(new Found(StoreKey.placementKey(key), item));
         }
     }
 }

@@ -2,10 +2,10 @@ package dev.stator.core.changes;
 
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.TableCatalog;
-import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
-import dev.stator.core.wire.IndexMessage.ChangesTaken;
+import dev.stator.core.wire.IndexMessage;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
  * index.
  *
  * <pre>
- *   write ──► log entry with old keys and new image ──► committed ──► store: item and change record
- *                                                            │ in order, from the log or the store
+ *   write ──► log entry with old keys and new image ──► committed: a change record
+ *                                                            │ in order, from memory or files
  *             trim ◄── all indexes have it ◄── positions ◄── feeds
  *                                                  ▲           │ what follows, from-to
  *                                                  └── partitions of the index: one log entry makes
@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
  * new keys, wherever each of them belongs. So once the feeds have come to the end, an index holds
  * for each item the entry of its newest image, and nothing else.
  *
- * <p>Nothing that a leader remembers is needed by the next one: change records and positions are
- * replicated, and it begins with the oldest record that is left.
+ * <p>Nothing that a leader remembers is needed by the next one: positions and trims are replicated,
+ * every member keeps the log above the last trim, and the next leader begins there.
  *
  * <p>Records that are not trimmed yet are bounded by {@code Bounds.RECORD_BYTES_MAX}, and writes
  * are throttled there. Single owner; pure.
@@ -64,9 +64,18 @@ public final class Propagator {
      *
      * @param bytes of change records that it has not taken
      * @param nanos what is older than this it has: at most for so long it has lacked a record
+     * @param repairs whether records are lost, and the index is not whole again yet
      */
-    public record Lag(long bytes, long nanos) {
+    public record Lag(long bytes, long nanos, boolean repairs) {
         public static final Lag NONE = new Lag(0, 0);
+
+        Lag(long bytes, long nanos) {
+            this(bytes, nanos, false);
+        }
+
+        Lag withRepair(boolean underWay) {
+            return new Lag(bytes, nanos, underWay);
+        }
     }
 
     /** Forgets everything: the replica leads no more, or from now on. */
@@ -90,6 +99,9 @@ public final class Propagator {
         }
         if (catalog.get().version() != catalogVersion) {
             take(catalog.get());
+        }
+        if (!feeds.isEmpty() && !host.records().areInLog()) {
+            host.endRows();
         }
         boolean busy = false;
         for (IndexFeed feed : feeds.values()) {
@@ -180,15 +192,20 @@ public final class Propagator {
         return backfilled;
     }
 
-    public void taken(ChangesTaken answer) {
-        for (IndexFeed feed : feeds.values()) {
-            feed.taken(answer);
-        }
+    /** Whether it is known how far each index has got. */
+    public boolean knowsPositions() {
+        return feeds.values().stream().allMatch(IndexFeed::knowsPositions);
     }
 
-    public void notTaken(ChangesNotTaken answer) {
+    /** Whether any index is known to be in repair. */
+    public boolean repairs() {
+        return feeds.values().stream().anyMatch(IndexFeed::repairs);
+    }
+
+    /** A partition of an index has answered, or another member. */
+    public void answered(NodeId from, IndexMessage answer) {
         for (IndexFeed feed : feeds.values()) {
-            feed.notTaken(answer);
+            feed.answered(from, answer);
         }
     }
 }

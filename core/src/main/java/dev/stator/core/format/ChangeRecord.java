@@ -3,10 +3,12 @@ package dev.stator.core.format;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.replication.LogEntry;
 import java.util.Optional;
 
 /**
- * An entry of the log that is kept in the store because global secondary indexes follow from it.
+ * An entry of the log from which global secondary indexes follow. Below a {@link
+ * Command.RecordsInLog} it is a row of the store as well:
  *
  * <pre>
  * recorded-bytes(varint) command        sealed, see SealedRow; CommandCodec, kinds 2 and 6
@@ -31,11 +33,18 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
     }
 
     /**
-     * What an entry of the log is kept as; empty where no global index follows from it.
+     * Empty where no global index follows from the entry.
      *
      * @param recordedBefore the bytes of all change records below the entry
      */
-    public static Optional<ChangeRecord> in(long lsn, EncodedCommand command, long recordedBefore) {
+    public static Optional<ChangeRecord> in(LogEntry entry, long recordedBefore) {
+        return entry.kind() == LogEntry.Kind.COMMAND
+                ? in(entry.lsn(), EncodedCommand.of(entry.payload()), recordedBefore)
+                : Optional.empty();
+    }
+
+    private static Optional<ChangeRecord> in(
+            long lsn, EncodedCommand command, long recordedBefore) {
         if (CommandCodec.changesItemsOnly(command)) {
             return Optional.empty(); // As most entries of a table with a sparse index are.
         }
@@ -57,6 +66,7 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
                     Command.Prepared _,
                     Command.TableDefined _,
                     Command.RecordsTrimmed _,
+                    Command.RecordsInLog _,
                     Command.SplitOff _,
                     Command.SplitDeclined _,
                     Command.IndexChanges _ ->

@@ -160,6 +160,9 @@ public sealed interface Command {
      */
     record RecordsTrimmed(long upToLsn, long upToBytes) implements Command {}
 
+    /** Change records above this entry are read from the log, and get no rows in the store. */
+    record RecordsInLog() implements Command {}
+
     /**
      * In a partition of an index: what follows from change records or items of one partition of the
      * table, and how far the index has got with that one then.

@@ -36,7 +36,7 @@ import java.util.SequencedMap;
  * indexes-defined := version(varint) schema-item count(varint) (index(varint) since(varint))*
  *                                                                    kind 3; TableDescriptorCodec
  * records-trimmed := lsn(varint) bytes(varint)                       kind 4
- * index-changes := source(varint) lsn(varint) key backfilled(1) count(varint) change*      kind 5
+ * index-changes := source(varint) position count(varint) change*      kind 5; see FeedPosition
  * collection-changes := recorded(1) count(varint) (before change effect)*                  kind 6
  * effect  := collection-bytes(varint) touched-indexes(varint)
  * prepared := key mark (0 | 1 change)                                 kind 7
@@ -44,6 +44,7 @@ import java.util.SequencedMap;
  * transaction-finished := key id(16) (0 | 1 length(varint) command) unchanged-at(varint)    kind 8
  * split-off: see SplitFields                                          kind 12
  * split-declined := child(varint)                                     kind 13
+ * records-in-log := nothing                                           kind 14
  * </pre>
  *
  * A replica that meets a version or kind that it does not know cannot apply the entry; so a new one
@@ -75,6 +76,7 @@ public final class CommandCodec {
     private static final int KIND_TABLE_WITH_STREAM_DEFINED = 11;
     private static final int KIND_SPLIT_OFF = 12;
     private static final int KIND_SPLIT_DECLINED = 13;
+    private static final int KIND_RECORDS_IN_LOG = 14;
 
     private static final int CHANGE_PUT = 1;
     private static final int CHANGE_DELETE = 2;
@@ -118,6 +120,7 @@ public final class CommandCodec {
                 writer.writeVarint(upToBytes);
                 yield writer.toByteArray();
             }
+            case Command.RecordsInLog _ -> start(KIND_RECORDS_IN_LOG, HEADER_BYTES).toByteArray();
             case Command.IndexChanges changes -> encode(changes);
             case Command.SplitOff split -> {
                 BinaryWriter writer = start(KIND_SPLIT_OFF, CATALOG_BYTES);
@@ -151,6 +154,7 @@ public final class CommandCodec {
             case KIND_INDEXES_DEFINED,
                     KIND_TABLE_WITH_STREAM_DEFINED,
                     KIND_RECORDS_TRIMMED,
+                    KIND_RECORDS_IN_LOG,
                     KIND_SPLIT_DECLINED,
                     KIND_TRANSACTION_FINISHED ->
                     false;
@@ -306,23 +310,12 @@ public final class CommandCodec {
     private static byte[] encode(Command.IndexChanges changes) {
         BinaryWriter writer = start(KIND_INDEX_CHANGES, expectedBytes(changes.changes()));
         writer.writeVarint(changes.source().value());
-        write(writer, changes.position());
+        changes.position().write(writer);
         writer.writeVarint(changes.changes().size());
         for (Change change : changes.changes()) {
             write(writer, change);
         }
         return writer.toByteArray();
-    }
-
-    static void write(BinaryWriter writer, FeedPosition position) {
-        writer.writeVarint(position.lsn());
-        writer.writeBytes(position.backfilledTo().bytes());
-        writer.writeBoolean(position.backfilled());
-    }
-
-    static FeedPosition readPosition(BinaryReader reader) {
-        return new FeedPosition(
-                reader.readVarint(), new PlacementKey(reader.readBytes()), reader.readBoolean());
     }
 
     private static byte[] encodeChanges(List<Change> changes) {
@@ -386,10 +379,11 @@ public final class CommandCodec {
                             new Command.TableDefined(readCatalog(reader, true));
                     case KIND_RECORDS_TRIMMED ->
                             new Command.RecordsTrimmed(reader.readVarint(), reader.readVarint());
+                    case KIND_RECORDS_IN_LOG -> new Command.RecordsInLog();
                     case KIND_INDEX_CHANGES ->
                             new Command.IndexChanges(
                                     new GroupId(reader.readVarint()),
-                                    readPosition(reader),
+                                    FeedPosition.read(reader),
                                     readChanges(reader));
                     case KIND_COLLECTION_CHANGES -> readCollectionChanges(reader);
                     case KIND_TRACKED_CHANGE -> readTrackedChange(reader);

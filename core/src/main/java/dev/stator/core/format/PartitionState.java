@@ -18,11 +18,12 @@ import java.util.Optional;
  *     own-rows(1) recorded-bytes(varint) trimmed-lsn(varint) trimmed-bytes(varint)    version 2
  *     configuration: lsn(varint) ballot-round(8) ballot-owner(16) bytes(length, bytes)  version 3
  *     the same with (0 | 1 configuration), and then a SplitHistory                      version 4
+ *     the same, and then rows-to-lsn(varint)                                          version 5
  * </pre>
  *
  * Each version is written only where the one before would not do: version 2 for tables with global
  * secondary indexes, and for such indexes; version 3 for groups whose members were changed; version
- * 4 for partitions that were asked to split.
+ * 4 for partitions that were asked to split; version 5 where change records are read from the log.
  *
  * @param appliedBallot of the entry at the applied position; with the LSN it names the entry
  * @param maxDeleteMicros the latest timestamp of a delete in the partition, in microseconds since
@@ -41,6 +42,7 @@ public record PartitionState(
     private static final int VERSION_WITH_RECORDS = 2;
     private static final int VERSION_WITH_CONFIGURATION = 3;
     private static final int VERSION_WITH_SPLITS = 4;
+    private static final int VERSION_WITH_RECORDS_IN_LOG = 5;
 
     private static final int ENCODED_BYTES = 1 + 4 * Long.BYTES;
 
@@ -59,25 +61,53 @@ public record PartitionState(
      * @param recordedBytes of all change records that there ever were
      * @param trimmedLsn change records up to this one are gone
      * @param trimmedBytes of the change records that are gone
+     * @param rowsToLsn change records up to this one are rows, and later ones are in the log alone
      */
-    public record Records(boolean ownRows, long recordedBytes, long trimmedLsn, long trimmedBytes) {
-        public static final Records NONE = new Records(false, 0, 0, 0);
+    public record Records(
+            boolean ownRows,
+            long recordedBytes,
+            long trimmedLsn,
+            long trimmedBytes,
+            long rowsToLsn) {
+        /** Of {@link #rowsToLsn}: the log has no {@link Command.RecordsInLog} yet. */
+        public static final long ALL_IN_ROWS = Long.MAX_VALUE;
+
+        public static final Records NONE = new Records(false, 0, 0, 0, ALL_IN_ROWS);
 
         /** Of the change records that are left. */
         public long bytes() {
             return recordedBytes - trimmedBytes;
         }
 
-        public Records withOwnRows() {
-            return ownRows ? this : new Records(true, recordedBytes, trimmedLsn, trimmedBytes);
+        /** Whether the next change record is in the log alone. */
+        public boolean areInLog() {
+            return rowsToLsn != ALL_IN_ROWS;
         }
 
-        public Records plus(int bytes) {
-            return new Records(ownRows, recordedBytes + bytes, trimmedLsn, trimmedBytes);
+        /** Indexes may need the log above this entry; {@code Long.MAX_VALUE} where none of it. */
+        public long neededAboveLsn() {
+            return bytes() == 0 ? Long.MAX_VALUE : Math.max(trimmedLsn, rowsToLsn);
+        }
+
+        public Records withOwnRows() {
+            return ownRows
+                    ? this
+                    : new Records(true, recordedBytes, trimmedLsn, trimmedBytes, rowsToLsn);
+        }
+
+        /** With one more record. Where it is the only one, nobody needs the log below it. */
+        public Records plus(long lsn, int bytes) {
+            long trimmedTo = areInLog() && bytes() == 0 ? lsn - 1 : trimmedLsn;
+            return new Records(ownRows, recordedBytes + bytes, trimmedTo, trimmedBytes, rowsToLsn);
         }
 
         public Records trimmed(long upToLsn, long upToBytes) {
-            return new Records(ownRows, recordedBytes, upToLsn, upToBytes);
+            return new Records(ownRows, recordedBytes, upToLsn, upToBytes, rowsToLsn);
+        }
+
+        public Records inLogAbove(long lsn) {
+            return new Records(
+                    ownRows, recordedBytes, trimmedLsn, trimmedBytes, Math.min(rowsToLsn, lsn));
         }
     }
 
@@ -93,7 +123,7 @@ public record PartitionState(
             writer.writeVarint(records.trimmedLsn());
             writer.writeVarint(records.trimmedBytes());
         }
-        if (version == VERSION_WITH_SPLITS) {
+        if (version >= VERSION_WITH_SPLITS) {
             writer.writeBoolean(configuration.isPresent());
         }
         configuration.ifPresent(present -> {
@@ -101,13 +131,19 @@ public record PartitionState(
             write(writer, present.ballot());
             writer.writeBytes(present.encode());
         });
-        if (version == VERSION_WITH_SPLITS) {
+        if (version >= VERSION_WITH_SPLITS) {
             splits.write(writer);
+        }
+        if (version == VERSION_WITH_RECORDS_IN_LOG) {
+            writer.writeVarint(records.rowsToLsn());
         }
         return writer.toByteArray();
     }
 
     private int version() {
+        if (records.areInLog()) {
+            return VERSION_WITH_RECORDS_IN_LOG;
+        }
         if (!splits.equals(SplitHistory.NONE)) {
             return VERSION_WITH_SPLITS;
         }
@@ -129,7 +165,7 @@ public record PartitionState(
         }
         BinaryReader reader = new BinaryReader(bytes);
         int version = reader.readByte();
-        if (version < VERSION || version > VERSION_WITH_SPLITS) {
+        if (version < VERSION || version > VERSION_WITH_RECORDS_IN_LOG) {
             throw new MalformedEncodingException(
                     "unknown version of a replica's state: " + version);
         }
@@ -142,14 +178,18 @@ public record PartitionState(
                                 reader.readBoolean(),
                                 reader.readVarint(),
                                 reader.readVarint(),
-                                reader.readVarint());
+                                reader.readVarint(),
+                                Records.ALL_IN_ROWS);
         Optional<Configuration> configuration =
                 version == VERSION_WITH_CONFIGURATION
-                                || (version == VERSION_WITH_SPLITS && reader.readBoolean())
+                                || (version >= VERSION_WITH_SPLITS && reader.readBoolean())
                         ? Optional.of(readConfiguration(reader))
                         : Optional.empty();
         SplitHistory splits =
-                version == VERSION_WITH_SPLITS ? SplitHistory.read(reader) : SplitHistory.NONE;
+                version >= VERSION_WITH_SPLITS ? SplitHistory.read(reader) : SplitHistory.NONE;
+        if (version == VERSION_WITH_RECORDS_IN_LOG) {
+            records = records.inLogAbove(reader.readVarint());
+        }
         reader.expectEnd();
         return new PartitionState(appliedBallot, maxDeleteMicros, records, configuration, splits);
     }

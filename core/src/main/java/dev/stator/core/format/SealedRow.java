@@ -39,7 +39,7 @@ public final class SealedRow {
 
     public static byte[] of(FeedPosition position) {
         BinaryWriter writer = new BinaryWriter();
-        CommandCodec.write(writer, position);
+        position.write(writer);
         return of(writer.toByteArray());
     }
 
@@ -70,7 +70,7 @@ public final class SealedRow {
      */
     public static FeedPosition position(byte[] row) {
         BinaryReader reader = new BinaryReader(open(row));
-        FeedPosition position = CommandCodec.readPosition(reader);
+        FeedPosition position = FeedPosition.read(reader);
         reader.expectEnd();
         return position;
     }

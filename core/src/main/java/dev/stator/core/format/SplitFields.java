@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * range     := key (0 | 1 key)
  * members   := length(varint) bytes                 as the payload of a configuration
  * catalog   := 0 | 1 length(varint) command
- * position  := source(varint) lsn(varint) key backfilled(1)
+ * position  := source(varint) position             see FeedPosition
  * prepared  := length(varint) command
  * </pre>
  */
@@ -45,7 +45,7 @@ final class SplitFields {
         split.positions()
                 .forEach((source, position) -> {
                     writer.writeVarint(source.value());
-                    CommandCodec.write(writer, position);
+                    position.write(writer);
                 });
         writer.writeVarint(split.prepared().size());
         split.prepared().forEach(prepared -> writer.writeBytes(CommandCodec.encode(prepared)));
@@ -61,7 +61,7 @@ final class SplitFields {
                         : Optional.empty();
         SortedMap<GroupId, FeedPosition> positions = new TreeMap<>();
         for (int left = reader.readCount(POSITION_BYTES_MIN); left > 0; left--) {
-            positions.put(new GroupId(reader.readVarint()), CommandCodec.readPosition(reader));
+            positions.put(new GroupId(reader.readVarint()), FeedPosition.read(reader));
         }
         List<Command.Prepared> prepared = new ArrayList<>();
         for (int left = reader.readCount(1); left > 0; left--) {

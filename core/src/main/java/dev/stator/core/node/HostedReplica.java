@@ -446,7 +446,7 @@ final class HostedReplica
         boolean feeds = indexes.advance();
         long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
         long expiryNanos = !isVoid ? partition.expireItems(shard.nowNanos()) : Long.MAX_VALUE;
-        return feeds ? 0 : Math.min(idleNanos, expiryNanos);
+        return feeds || indexes.holdsCut() ? 0 : Math.min(idleNanos, expiryNanos);
     }
 
     @Override
@@ -571,8 +571,8 @@ final class HostedReplica
     }
 
     @Override
-    public void cuts(long toLsn) {
-        shard.backlogs().keep(this, toLsn);
+    public long cuts(long toLsn) {
+        return shard.backlogs().keep(this, indexes.release(toLsn));
     }
 
     @Override

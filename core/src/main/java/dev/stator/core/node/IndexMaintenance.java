@@ -1,7 +1,9 @@
 package dev.stator.core.node;
 
+import dev.stator.core.changes.EntryListing;
 import dev.stator.core.changes.FeedHost;
 import dev.stator.core.changes.Propagator;
+import dev.stator.core.format.Command;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.Partition;
@@ -11,11 +13,16 @@ import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage;
+import dev.stator.core.wire.IndexMessage.AskLog;
 import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
 import dev.stator.core.wire.IndexMessage.DefineTable;
 import dev.stator.core.wire.IndexMessage.EndShard;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.ListEntries;
+import dev.stator.core.wire.IndexMessage.LogTold;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.Message;
@@ -25,10 +32,12 @@ import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +48,7 @@ final class IndexMaintenance implements FeedHost {
     private final HostedReplica replica;
     private final StorageShard shard;
     private final Propagator propagator;
+    private final UntakenLog untaken;
 
     /** What auto-admin waits for; null for nothing. */
     private @Nullable Question question;
@@ -74,6 +84,7 @@ final class IndexMaintenance implements FeedHost {
         this.replica = replica;
         this.shard = shard;
         this.propagator = new Propagator(this);
+        this.untaken = new UntakenLog(replica, shard);
     }
 
     void leadershipChanged() {
@@ -97,6 +108,16 @@ final class IndexMaintenance implements FeedHost {
             }
         }
         return underWay || question != null;
+    }
+
+    /** Up to where the log may be cut now, of what the group wants to. */
+    long release(long toLsn) {
+        return untaken.release(toLsn);
+    }
+
+    /** Whether that was less, so that the group is to ask again. */
+    boolean holdsCut() {
+        return untaken.holdsCut();
     }
 
     /** To be called when entries were committed, once for many. */
@@ -124,6 +145,16 @@ final class IndexMaintenance implements FeedHost {
         return propagator.untakenBytes();
     }
 
+    /** Whether an index is being repaired from this partition. */
+    boolean repairs() {
+        return propagator.repairs();
+    }
+
+    /** Whether it is known how far each index has got, and so whether one needs a repair. */
+    boolean knowsPositions() {
+        return propagator.knowsPositions();
+    }
+
     // ---- Messages
 
     void onMessage(Address from, IndexMessage message) {
@@ -136,11 +167,13 @@ final class IndexMaintenance implements FeedHost {
             }
             case EndShard end -> endShard(from, end);
             case TakeChanges take -> take(from, take);
-            case ChangesTaken taken -> {
-                propagator.taken(taken);
+            case AskLog ask -> tellLog(from, ask);
+            case ListEntries list -> list(from, list);
+            case ChangesTaken _, EntriesListed _, LogTold _ -> {
+                propagator.answered(from.node(), message);
                 advance();
             }
-            case ChangesNotTaken notTaken -> propagator.notTaken(notTaken);
+            case ChangesNotTaken _ -> propagator.answered(from.node(), message);
             case TableDefined _ ->
                     throw new IllegalArgumentException("not for a storage node: " + message);
         }
@@ -224,6 +257,38 @@ final class IndexMaintenance implements FeedHost {
                                                         replica.leader())));
     }
 
+    /** A member that has not come so far says nothing: it may have the entries soon. */
+    private void tellLog(Address from, AskLog ask) {
+        long toLsn = Math.min(ask.toLsn(), replica.group().committedLsn());
+        if (ask.afterLsn() < toLsn) {
+            untaken.read(
+                    from.node(),
+                    ask.index(),
+                    ask.afterLsn(),
+                    toLsn,
+                    entries -> send(from, new LogTold(ask.callId(), ask.group(), entries)));
+        }
+    }
+
+    private void list(Address from, ListEntries list) {
+        Consumer<Optional<EntriesListed>> answer =
+                listed ->
+                        send(
+                                from,
+                                listed.isPresent()
+                                        ? listed.get()
+                                        : new ChangesNotTaken(
+                                                list.callId(),
+                                                list.group(),
+                                                list.source(),
+                                                replica.leader()));
+        if (replica.isUsable()) {
+            EntryListing.list(replica.partition(), list, answer);
+        } else {
+            answer.accept(Optional.empty());
+        }
+    }
+
     private void send(Address to, Message message) {
         shard.port().send(new Envelope(shard.address(), to, message));
     }
@@ -261,6 +326,38 @@ final class IndexMaintenance implements FeedHost {
     }
 
     @Override
+    public void readBacklog(
+            TableId index, long afterLsn, long toLsn, Consumer<List<LogEntry>> then) {
+        untaken.read(shard.address().node(), index, afterLsn, toLsn, then);
+    }
+
+    @Override
+    public List<NodeId> otherMembers() {
+        return replica.group().members().stream()
+                .filter(member -> member.role() == Member.Role.STORAGE)
+                .map(Member::node)
+                .filter(node -> !node.equals(shard.address().node()))
+                .toList();
+    }
+
+    @Override
+    public boolean serves() {
+        return replica.partition().serves();
+    }
+
+    @Override
+    public void endRows() {
+        if (shard.port().featureLevel() >= FeatureLevel.RECORDS_IN_LOG) {
+            replica.partition().changeRecords(new Command.RecordsInLog());
+        }
+    }
+
+    @Override
+    public void repairs(TableId index, boolean repairs) {
+        shard.port().repairsIndex(replica.id(), index, repairs);
+    }
+
+    @Override
     public void hastenStore() {
         replica.hastenStore(Urgency.SOON);
     }
@@ -288,7 +385,7 @@ final class IndexMaintenance implements FeedHost {
 
     @Override
     public void trim(long upToLsn, long upToBytes) {
-        replica.partition().trimRecords(upToLsn, upToBytes);
+        replica.partition().changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
     }
 
     @Override

@@ -144,7 +144,10 @@ public interface ShardPort {
     /** Makes all batches given so far durable, and what the change log was given. */
     void flushStore(Runnable then);
 
-    /** Makes durable what the change log was given, even while the store waits for room. */
+    /**
+     * Makes durable what the change log was given, backlogs too, even while the store waits for
+     * room.
+     */
     void flushLog(Runnable then);
 
     /** Somebody waits for what the store was given so far. A hint only. */
@@ -159,6 +162,9 @@ public interface ShardPort {
      */
     default void indexProgressed(
             TableId index, GroupId source, long recordedBytes, long takenBytes) {}
+
+    /** A partition that is led here has begun to repair an index, or is done with it. */
+    default void repairsIndex(GroupId source, TableId index, boolean repairs) {}
 
     /**
      * Waits for a global secondary index to have what was written to its table before the call, for

@@ -76,7 +76,13 @@ final class SplitOrders {
         public Optional<String> underWay() {
             return replica.partition().committedLsn() < replica.group().lastLsn()
                     ? Optional.of("writes are under way")
-                    : lacking(0, 0);
+                    : lacking(0, 0).or(this::unanswered);
+        }
+
+        private Optional<String> unanswered() {
+            return replica.indexes().knowsPositions()
+                    ? Optional.empty()
+                    : Optional.of("an index does not answer");
         }
 
         private Optional<String> lacking(long entriesMax, long bytesMax) {
@@ -91,8 +97,11 @@ final class SplitOrders {
             if (missing.values().stream().anyMatch(entries -> entries > entriesMax)) {
                 return Optional.of("a member lags");
             }
-            return replica.indexes().untakenBytes() > bytesMax
-                    ? Optional.of("an index lags")
+            if (replica.indexes().untakenBytes() > bytesMax) {
+                return Optional.of("an index lags");
+            }
+            return replica.indexes().repairs()
+                    ? Optional.of("an index is being repaired")
                     : Optional.empty();
         }
 

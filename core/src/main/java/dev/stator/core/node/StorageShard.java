@@ -380,12 +380,7 @@ public final class StorageShard {
             case SplitMessage.HostChild(var descriptor, long lsn) -> hostChild(descriptor, lsn);
             case SplitMessage.SplitPartition split ->
                     member(split.group()).ifPresent(replica -> orders.take(replica, from, split));
-            case IndexMessage.DefineTable define -> onIndexMessage(define.group(), from, define);
-            case IndexMessage.EndShard end -> onIndexMessage(end.group(), from, end);
-            case IndexMessage.TakeChanges take -> onIndexMessage(take.group(), from, take);
-            case IndexMessage.ChangesTaken taken -> onIndexMessage(taken.source(), from, taken);
-            case IndexMessage.ChangesNotTaken notTaken ->
-                    onIndexMessage(notTaken.source(), from, notTaken);
+            case IndexMessage index -> onIndexMessage(from, index);
             case SnapshotMessage snapshot ->
                     snapshots.onMessage(byId.get(snapshot.group()), from, snapshot, nowNanos);
             default ->
@@ -424,8 +419,8 @@ public final class StorageShard {
         }
     }
 
-    private void onIndexMessage(GroupId group, Address from, IndexMessage message) {
-        HostedReplica replica = byId.get(group);
+    private void onIndexMessage(Address from, IndexMessage message) {
+        HostedReplica replica = byId.get(message.recipient());
         if (replica != null) {
             awake.add(replica);
             replica.indexes().onMessage(from, message);

@@ -67,7 +67,7 @@ record EntryEffects(
     static EntryEffects of(
             LogEntry entry, ReplicaDescriptor partition, LocalIndexes local, Records before) {
         if (entry.kind() != LogEntry.Kind.COMMAND) {
-            return new EntryEffects(List.of(), List.of(), List.of(), 0, before);
+            return withoutWrites(before);
         }
         EncodedCommand command = EncodedCommand.of(entry.payload());
         return of(new Entry(entry.lsn(), command), partition, local, before);
@@ -128,8 +128,8 @@ record EntryEffects(
                 yield new EntryEffects(items, List.of(), List.of(), maxDeleteOf(changes), before);
             }
             case Command.RecordedChanges(List<Change> changes, var _) -> {
-                Records after = before.plus(encoded.sizeBytes());
-                List<StoreWrite> row = List.of(record(group, entry, after));
+                Records after = before.plus(entry.lsn(), encoded.sizeBytes());
+                List<StoreWrite> row = recordRow(group, entry, after);
                 List<StoreWrite> items = writes(partition, changes);
                 yield new EntryEffects(items, row, List.of(), maxDeleteOf(changes), after);
             }
@@ -150,7 +150,7 @@ record EntryEffects(
                 StoreWrite row = new StoreWrite.Delete(StoreKey.prepared(group, finished.key()));
                 EntryEffects change =
                         finished.change().isEmpty()
-                                ? new EntryEffects(List.of(), List.of(), List.of(), 0, before)
+                                ? withoutWrites(before)
                                 : of(
                                         new Entry(entry.lsn(), finished.change().get()),
                                         partition,
@@ -164,6 +164,7 @@ record EntryEffects(
                     new EntryEffects(List.of(), rows(group, changed), List.of(), 0, before);
             case Command.RecordsTrimmed(long upToLsn, long upToBytes) ->
                     trimmed(group, before, before.trimmed(upToLsn, upToBytes));
+            case Command.RecordsInLog _ -> withoutWrites(before.inLogAbove(entry.lsn()));
             case Command.SplitOff made ->
                     ofSplit(made, SplitRows.ofParent(made, partition), before);
             case Command.SplitDeclined declined -> ofSplit(declined, List.of(), before);
@@ -174,6 +175,10 @@ record EntryEffects(
                 yield ofRow(writes(partition, changes), row, before);
             }
         };
+    }
+
+    private static EntryEffects withoutWrites(Records after) {
+        return new EntryEffects(List.of(), List.of(), List.of(), 0, after);
     }
 
     private static EntryEffects ofSplit(Command split, List<StoreWrite> rows, Records before) {
@@ -187,12 +192,13 @@ record EntryEffects(
             LocalIndexes local,
             Records before) {
         List<Change> changes = command.changes().changes();
-        Records after = command.recorded() ? before.plus(entry.command().sizeBytes()) : before;
+        Records after =
+                command.recorded() ? before.plus(entry.lsn(), entry.command().sizeBytes()) : before;
         List<StoreWrite> items = new ArrayList<>(writes(partition, changes));
         items.addAll(local.sizes(command));
         List<StoreWrite> rows = new ArrayList<>(local.entries(command));
         if (command.recorded()) {
-            rows.add(record(partition.group(), entry, after));
+            rows.addAll(recordRow(partition.group(), entry, after));
         }
         return new EntryEffects(items, rows, List.of(), maxDeleteOf(changes), after);
     }
@@ -214,7 +220,7 @@ record EntryEffects(
      */
     private static EntryEffects trimmed(GroupId group, Records before, Records after) {
         long first = before.trimmedLsn() + 1;
-        long last = after.trimmedLsn();
+        long last = Math.min(after.trimmedLsn(), after.rowsToLsn());
         if (last - first >= ROWS_TRIMMED_MAX) {
             RangeDelete gone = new RangeDelete(StoreKey.changes(group, first - 1, last));
             return new EntryEffects(List.of(), List.of(), List.of(gone), 0, after);
@@ -275,10 +281,12 @@ record EntryEffects(
         return new StoreWrite.Put(StoreKey.expiry(group, seconds, key), SealedRow.of(NOTHING_MORE));
     }
 
-    private static StoreWrite record(GroupId group, Entry entry, Records after) {
-        return new StoreWrite.Put(
-                StoreKey.change(group, entry.lsn()),
-                ChangeRecord.row(after.recordedBytes(), entry.command()));
+    private static List<StoreWrite> recordRow(GroupId group, Entry entry, Records after) {
+        if (after.areInLog()) {
+            return List.of();
+        }
+        byte[] row = ChangeRecord.row(after.recordedBytes(), entry.command());
+        return List.of(new StoreWrite.Put(StoreKey.change(group, entry.lsn()), row));
     }
 
     private static EntryEffects ofRow(List<StoreWrite> items, StoreWrite row, Records before) {

@@ -94,7 +94,7 @@ final class IndexTarget {
         }
         FeedPosition reached = changes.position();
         boolean taken =
-                changes.changes().stream().allMatch(change -> range.contains(change.key()))
+                isMeantForRange(changes)
                         && commands.propose(
                                 command,
                                 new OwnCommands.Outcome() {
@@ -116,6 +116,12 @@ final class IndexTarget {
         } else {
             answer.accept(Optional.empty());
         }
+    }
+
+    /** A repair that begins for the range before a split would never reach the child. */
+    private boolean isMeantForRange(Command.IndexChanges changes) {
+        return changes.position().unswept().stream().allMatch(range::contains)
+                && changes.changes().stream().allMatch(change -> range.contains(change.key()));
     }
 
     private Command.IndexChanges check(GroupId source, byte[] command) {

@@ -84,7 +84,7 @@ public final class Partition {
     private final Splitter splitter;
 
     private boolean readsRows;
-    private boolean trimming;
+    private boolean changesRecords;
 
     /** Counts the times that this replica came to lead. */
     private long term;
@@ -255,7 +255,7 @@ public final class Partition {
             serving.stop();
             term++;
             readsRows = false;
-            trimming = false;
+            changesRecords = false;
             writes.abandon(state.maxDeleteMicros());
             ownCommands.abandon();
             expiry.stop();
@@ -534,18 +534,21 @@ public final class Partition {
         return state.records();
     }
 
-    /** Removes change records that all indexes have taken, if this replica leads. */
-    public void trimRecords(long upToLsn, long upToBytes) {
-        if (trimming || !serving.servesAll()) {
+    /**
+     * Proposes which change records are kept, or where, if this replica leads and nothing of the
+     * kind is under way.
+     */
+    public void changeRecords(Command command) {
+        if (changesRecords || !serving.servesAll()) {
             return;
         }
-        trimming =
+        changesRecords =
                 ownCommands.propose(
-                        CommandCodec.encode(new Command.RecordsTrimmed(upToLsn, upToBytes)),
+                        CommandCodec.encode(command),
                         new OwnCommands.Outcome() {
                             @Override
                             public void committed() {
-                                trimming = false;
+                                changesRecords = false;
                             }
                         });
     }

@@ -55,11 +55,12 @@ final class SplitRows {
                             StoreKey.prepared(child, prepared.key()),
                             SealedRow.of(CommandCodec.encode(prepared))));
         }
+        Records records = rows.isEmpty() ? Records.NONE : Records.NONE.withOwnRows();
         PartitionState state =
                 new PartitionState(
                         Ballot.NONE,
                         parent.maxDeleteMicros(),
-                        rows.isEmpty() ? Records.NONE : Records.NONE.withOwnRows(),
+                        parent.records().areInLog() ? records.inLogAbove(0) : records,
                         Optional.of(
                                 new Configuration(lsn, Ballot.NONE, split.members(), List.of())),
                         SplitHistory.NONE);

@@ -25,6 +25,7 @@ import java.util.List;
  * 6   splits, partitions as items of their own, tables told to MemDS in pieces
  * 7   an rpc port that answers nodes only, ranges of groups that have ended, splits that leaders
  *     announce
+ * 8   change records that are read from the log, repairs of indexes
  * </pre>
  */
 public final class FeatureLevel {
@@ -61,8 +62,11 @@ public final class FeatureLevel {
     /** Leaders tell MemDS of their splits. */
     public static final int SPLITS_ANNOUNCED = 7;
 
+    /** Global indexes are fed from the log and its files, and repaired where those have a gap. */
+    public static final int RECORDS_IN_LOG = 8;
+
     /** The highest level that this version knows. */
-    public static final int HIGHEST = SILENT_PORT;
+    public static final int HIGHEST = RECORDS_IN_LOG;
 
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(
@@ -106,6 +110,9 @@ public final class FeatureLevel {
                 case SnapshotMessage.SnapshotTaken _ -> FIRST;
                 case SnapshotMessage.SnapshotRefused _ -> SPLITS;
             };
+        }
+        if (message instanceof IndexMessage.AboutGap) {
+            return RECORDS_IN_LOG;
         }
         if (message instanceof MetadataMessage.GroupsEnded) {
             return GROUPS_END;

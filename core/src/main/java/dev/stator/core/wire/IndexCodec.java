@@ -3,9 +3,11 @@ package dev.stator.core.wire;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
-import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptorCodec;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.LogEntry;
+import java.util.List;
 import java.util.Optional;
 
 /** What keeps global secondary indexes. */
@@ -17,6 +19,10 @@ final class IndexCodec {
     private static final int CHANGES_TAKEN = 4;
     private static final int CHANGES_NOT_TAKEN = 5;
     private static final int END_SHARD = 7;
+    private static final int ASK_LOG = 8;
+    private static final int LOG_TOLD = 9;
+    private static final int LIST_ENTRIES = 10;
+    private static final int ENTRIES_LISTED = 11;
 
     private IndexCodec() {}
 
@@ -51,20 +57,54 @@ final class IndexCodec {
                 start(writer, TAKE_CHANGES, take.callId());
                 Fields.writeGroup(writer, take.group());
                 Fields.writeGroup(writer, take.source());
-                write(writer, take.from());
+                take.from().write(writer);
                 writer.writeBytes(take.command());
             }
             case IndexMessage.ChangesTaken(long callId, var group, var source, var position) -> {
                 start(writer, CHANGES_TAKEN, callId);
                 Fields.writeGroup(writer, group);
                 Fields.writeGroup(writer, source);
-                write(writer, position);
+                position.write(writer);
             }
             case IndexMessage.ChangesNotTaken(long callId, var group, var source, var leader) -> {
                 start(writer, CHANGES_NOT_TAKEN, callId);
                 Fields.writeGroup(writer, group);
                 Fields.writeGroup(writer, source);
                 Fields.writeOptional(writer, leader, Fields::writeNode);
+            }
+            case IndexMessage.AboutGap aboutGap -> writeAboutGap(writer, aboutGap);
+        }
+    }
+
+    private static void writeAboutGap(BinaryWriter writer, IndexMessage.AboutGap message) {
+        switch (message) {
+            case IndexMessage.AskLog ask -> {
+                start(writer, ASK_LOG, ask.callId());
+                Fields.writeGroup(writer, ask.group());
+                writer.writeVarint(ask.index().value());
+                writer.writeVarint(ask.afterLsn());
+                writer.writeVarint(ask.toLsn());
+            }
+            case IndexMessage.LogTold(long callId, var group, List<LogEntry> entries) -> {
+                start(writer, LOG_TOLD, callId);
+                Fields.writeGroup(writer, group);
+                long firstLsn = entries.isEmpty() ? 1 : entries.getFirst().lsn();
+                writer.writeVarint(firstLsn);
+                ReplicationCodec.writeEntries(writer, entries, Ballot.NONE, firstLsn);
+            }
+            case IndexMessage.ListEntries list -> {
+                start(writer, LIST_ENTRIES, list.callId());
+                Fields.writeGroup(writer, list.group());
+                Fields.writeGroup(writer, list.source());
+                Fields.writeRange(writer, list.range());
+                Fields.writeList(writer, list.keyNames(), BinaryWriter::writeString);
+            }
+            case IndexMessage.EntriesListed listed -> {
+                start(writer, ENTRIES_LISTED, listed.callId());
+                Fields.writeGroup(writer, listed.group());
+                Fields.writeGroup(writer, listed.source());
+                Fields.writeList(writer, listed.keys(), ItemCodec::write);
+                writer.writeBoolean(listed.more());
             }
         }
     }
@@ -104,33 +144,53 @@ final class IndexCodec {
                             callId,
                             Fields.readGroup(reader),
                             Fields.readGroup(reader),
-                            readPosition(reader),
+                            FeedPosition.read(reader),
                             reader.readBytes());
             case CHANGES_TAKEN ->
                     new IndexMessage.ChangesTaken(
                             callId,
                             Fields.readGroup(reader),
                             Fields.readGroup(reader),
-                            readPosition(reader));
+                            FeedPosition.read(reader));
             case CHANGES_NOT_TAKEN ->
                     new IndexMessage.ChangesNotTaken(
                             callId,
                             Fields.readGroup(reader),
                             Fields.readGroup(reader),
                             Fields.readOptional(reader, Fields::readNode));
-            default -> throw Fields.unknown("kind of message about indexes", kind);
+            default -> readAboutGap(reader, kind, callId);
         };
     }
 
-    private static void write(BinaryWriter writer, FeedPosition position) {
-        writer.writeVarint(position.lsn());
-        Fields.writeKey(writer, position.backfilledTo());
-        writer.writeBoolean(position.backfilled());
-    }
-
-    private static FeedPosition readPosition(BinaryReader reader) {
-        long lsn = reader.readVarint();
-        PlacementKey backfilledTo = Fields.readKey(reader);
-        return new FeedPosition(lsn, backfilledTo, reader.readBoolean());
+    private static IndexMessage readAboutGap(BinaryReader reader, int kind, long callId) {
+        return switch (kind) {
+            case ASK_LOG ->
+                    new IndexMessage.AskLog(
+                            callId,
+                            Fields.readGroup(reader),
+                            new TableId(reader.readVarint()),
+                            reader.readVarint(),
+                            reader.readVarint());
+            case LOG_TOLD ->
+                    new IndexMessage.LogTold(
+                            callId,
+                            Fields.readGroup(reader),
+                            ReplicationCodec.readEntries(reader, Ballot.NONE, reader.readVarint()));
+            case LIST_ENTRIES ->
+                    new IndexMessage.ListEntries(
+                            callId,
+                            Fields.readGroup(reader),
+                            Fields.readGroup(reader),
+                            Fields.readRange(reader),
+                            Fields.readList(reader, 1, BinaryReader::readString));
+            case ENTRIES_LISTED ->
+                    new IndexMessage.EntriesListed(
+                            callId,
+                            Fields.readGroup(reader),
+                            Fields.readGroup(reader),
+                            Fields.readList(reader, 1, ItemCodec::readItem),
+                            reader.readBoolean());
+            default -> throw Fields.unknown("kind of message about indexes", kind);
+        };
     }
 }

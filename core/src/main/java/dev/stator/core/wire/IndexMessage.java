@@ -1,9 +1,12 @@
 package dev.stator.core.wire;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +16,22 @@ import java.util.Optional;
  * has, and their leaders tell the partitions of the indexes what changed.
  */
 public sealed interface IndexMessage extends Message {
+    long callId();
+
+    GroupId group();
+
+    /** The group whose replica takes it, where it is for a storage node. */
+    default GroupId recipient() {
+        return switch (this) {
+            case ChangesTaken taken -> taken.source();
+            case ChangesNotTaken notTaken -> notTaken.source();
+            case EntriesListed listed -> listed.source();
+            default -> group();
+        };
+    }
+
+    /** What is said only where a leader lacks change records that an index needs. */
+    sealed interface AboutGap extends IndexMessage {}
 
     /**
      * Auto-admin tells the leader of a partition what its table is like. Repeating it changes
@@ -70,7 +89,53 @@ public sealed interface IndexMessage extends Message {
     record ChangesTaken(long callId, GroupId group, GroupId source, FeedPosition position)
             implements IndexMessage {}
 
-    /** The partition of the index cannot take anything here and now. */
+    /** The partition of the index cannot take or list anything here and now. */
     record ChangesNotTaken(long callId, GroupId group, GroupId source, Optional<NodeId> leader)
             implements IndexMessage {}
+
+    /**
+     * The leader of a partition of a table asks another member for committed entries that it lacks.
+     *
+     * @param index that waits for them
+     * @param afterLsn excluded
+     * @param toLsn included
+     */
+    record AskLog(long callId, GroupId group, TableId index, long afterLsn, long toLsn)
+            implements AboutGap {}
+
+    /**
+     * The first of the entries that were asked for, without a gap; none where the member lacks the
+     * first one, and will not get it.
+     */
+    record LogTold(long callId, GroupId group, List<LogEntry> entries) implements AboutGap {
+        public LogTold {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    /**
+     * During a repair the leader of a partition of a table asks a partition of an index which
+     * entries it has. Answered with {@link EntriesListed} or {@link ChangesNotTaken}.
+     *
+     * @param keyNames the attributes that are wanted of each entry
+     */
+    record ListEntries(
+            long callId, GroupId group, GroupId source, KeyRange range, List<String> keyNames)
+            implements AboutGap {
+        public ListEntries {
+            keyNames = List.copyOf(keyNames);
+        }
+    }
+
+    /**
+     * The first entries of the range, in their order, as a consistent read finds them.
+     *
+     * @param more whether others may follow the last one
+     */
+    record EntriesListed(long callId, GroupId group, GroupId source, List<Item> keys, boolean more)
+            implements AboutGap {
+        public EntriesListed {
+            keys = List.copyOf(keys);
+        }
+    }
 }

@@ -45,6 +45,7 @@ public sealed interface Message
                     IndexMessage.EndShard _,
                     IndexMessage.TakeChanges _,
                     IndexMessage.ChangesTaken _,
+                    IndexMessage.AboutGap _,
                     IndexMessage.ChangesNotTaken _ ->
                     role == Address.Role.STORAGE;
             case PartitionAnswer _ -> role == Address.Role.ROUTER || role == Address.Role.ADMIN;
@@ -94,11 +95,7 @@ public sealed interface Message
             case SnapshotMessage snapshot -> snapshot.group();
             case SplitMessage.SplitPartition split -> split.group();
             case SplitMessage.HostChild host -> host.descriptor().group();
-            case IndexMessage.DefineTable define -> define.group();
-            case IndexMessage.EndShard end -> end.group();
-            case IndexMessage.TakeChanges take -> take.group();
-            case IndexMessage.ChangesTaken taken -> taken.source();
-            case IndexMessage.ChangesNotTaken notTaken -> notTaken.source();
+            case IndexMessage index -> index.recipient();
             default -> null;
         };
     }

@@ -237,7 +237,7 @@ final class ReplicationCodec {
                 ballot, previousLsn, previousBallot, entries, committedLsn, trimLsn, incarnation);
     }
 
-    private static void writeEntries(
+    static void writeEntries(
             BinaryWriter writer, List<LogEntry> entries, Ballot ballot, long firstLsn) {
         writer.writeVarint(entries.size());
         long expectedLsn = firstLsn;
@@ -250,7 +250,7 @@ final class ReplicationCodec {
         }
     }
 
-    private static List<LogEntry> readEntries(BinaryReader reader, Ballot ballot, long firstLsn) {
+    static List<LogEntry> readEntries(BinaryReader reader, Ballot ballot, long firstLsn) {
         int count = reader.readCount(ENTRY_BYTES_MIN);
         List<LogEntry> entries = new ArrayList<>(count);
         long expectedLsn = firstLsn;

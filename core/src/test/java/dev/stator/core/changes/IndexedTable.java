@@ -2,26 +2,20 @@ package dev.stator.core.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
-import dev.stator.core.format.TableCatalog;
 import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.partition.ItemCache;
-import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
-import dev.stator.core.store.RangeDelete;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StoreRange;
-import dev.stator.core.store.StoreValue;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage;
+import dev.stator.core.wire.IndexMessage.AskLog;
 import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.ListEntries;
+import dev.stator.core.wire.IndexMessage.LogTold;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
@@ -47,18 +41,13 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +62,11 @@ final class IndexedTable {
     static final long TABLE_ID = 1;
     static final String COLOR = "color";
     static final String NOTE = "note";
+
+    /** Stands for the members of the table's partition that do not lead. */
+    static final NodeId OTHER_MEMBER = SampleTables.NODE_A;
+
+    private static final int ENTRIES_A_PAGE = 5;
 
     /** The groups of the table and of the index, which has two partitions. */
     final Group table;
@@ -96,9 +90,17 @@ final class IndexedTable {
     /** Whether the stores take what is committed only when they are told to. */
     boolean storesLag;
 
+    /** Whether the feature level lets change records do without rows. */
+    boolean recordsInLog;
+
+    /** What is not above the other members lack. */
+    long othersKeepAfterLsn;
+
+    int repairsBegun;
+
     private long lastGroup = 1;
     private long lastTable = TABLE_ID;
-    private long lastCall;
+    long lastCall;
     long nowNanos;
 
     /** A message for the leader of a group; or an answer, for the replica that asked. */
@@ -374,13 +376,38 @@ final class IndexedTable {
                     take(group.leader(), piece, envelope.from());
                 }
             }
-            case ChangesTaken taken -> {
-                asker(envelope).propagator.taken(taken);
+            case ListEntries list -> list(list, envelope.from());
+            case AskLog ask -> {
+                List<LogEntry> entries =
+                        ask.afterLsn() < othersKeepAfterLsn
+                                ? List.of()
+                                : table.entries(ask.afterLsn(), ask.toLsn());
+                LogTold told = new LogTold(ask.callId(), ask.group(), entries);
+                wire.add(new Envelope(told, envelope.from(), envelope.from()));
+            }
+            case ChangesTaken _, LogTold _, EntriesListed _ -> {
+                asker(envelope).propagator.answered(OTHER_MEMBER, envelope.message());
                 asker(envelope).propagator.advance();
             }
-            case ChangesNotTaken notTaken -> asker(envelope).propagator.notTaken(notTaken);
+            case ChangesNotTaken notTaken ->
+                    asker(envelope).propagator.answered(OTHER_MEMBER, notTaken);
             default -> throw new AssertionError("not expected: " + envelope);
         }
+    }
+
+    private void list(ListEntries list, Replica asker) {
+        Replica replica = group(list.group()).leader();
+        EntryListing.list(
+                replica.partition,
+                list,
+                listed -> listed.ifPresent(page -> wire.add(new Envelope(page, replica, asker))));
+        replica.completeScans();
+    }
+
+    /** No member has the log that the leader's store has the effects of. */
+    void loseRecords() {
+        table.leader().loseFiles();
+        othersKeepAfterLsn = table.leader().appliedLsn();
     }
 
     private static Replica asker(Envelope envelope) {
@@ -442,8 +469,8 @@ final class IndexedTable {
     /** A replication group: one log, and a leader. */
     final class Group {
         final GroupId id;
-        private final ReplicaDescriptor descriptor;
-        private final List<LogEntry> log = new ArrayList<>();
+        final ReplicaDescriptor descriptor;
+        final List<LogEntry> log = new ArrayList<>();
         private Ballot ballot = new Ballot(1, SampleTables.NODE_A);
         private @Nullable Replica leader;
 
@@ -463,7 +490,7 @@ final class IndexedTable {
         /** Another replica leads. The one that led is returned, and does not know of it. */
         @Nullable Replica elect() {
             Replica before = leader;
-            Replica next = new Replica(this);
+            Replica next = new Replica(IndexedTable.this, this);
             while (next.takenLsn() < log.size()) {
                 next.takeNext();
             }
@@ -494,12 +521,17 @@ final class IndexedTable {
             }
         }
 
-        private OptionalLong propose(Replica proposer, byte[] command) {
+        OptionalLong propose(Replica proposer, byte[] command) {
             if (!proposer.equals(leader)) {
                 return OptionalLong.empty();
             }
             log.add(new LogEntry(log.size() + 1, ballot, LogEntry.Kind.COMMAND, command));
             return OptionalLong.of(log.size());
+        }
+
+        List<LogEntry> entries(long afterLsn, long toLsn) {
+            long end = Math.min(toLsn, afterLsn + ENTRIES_A_PAGE);
+            return List.copyOf(log.subList((int) afterLsn, (int) end));
         }
 
         long lastLsn() {
@@ -531,232 +563,6 @@ final class IndexedTable {
         void store() {
             leader().store();
             leader().propagator.advance();
-        }
-    }
-
-    /** A replica of a group, which leads or believes to. */
-    final class Replica implements PartitionHost, FeedHost {
-        private final Group group;
-        final Partition partition;
-        final Propagator propagator;
-        final NavigableMap<byte[], byte[]> store = new TreeMap<>(Arrays::compareUnsigned);
-        private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
-        final ArrayDeque<Runnable> scans = new ArrayDeque<>();
-        private long takenLsn;
-
-        /** What the index that was told of last has not taken. */
-        long lacksBytes;
-
-        private final List<StoreBatch> unstored = new ArrayList<>();
-
-        /** What is not above was cut off the log, and is in the store alone. */
-        private long rememberedAfterLsn;
-
-        Replica(Group group) {
-            this.group = group;
-            this.partition = new Partition(group.descriptor, this, new ItemCache(0));
-            this.propagator = new Propagator(this);
-        }
-
-        private void takeNext() {
-            StoreBatch batch = partition.apply(group.log.get((int) takenLsn));
-            takenLsn = batch.appliedLsn();
-            unstored.add(batch);
-        }
-
-        private void store() {
-            if (unstored.isEmpty()) {
-                return;
-            }
-            unstored.forEach(this::write);
-            unstored.clear();
-            partition.applied(takenLsn);
-            completeLeadershipScan();
-        }
-
-        private void write(StoreBatch batch) {
-            for (RangeDelete delete : batch.rangeDeletes()) {
-                store.subMap(delete.range().from(), delete.range().to()).clear();
-            }
-            for (StoreWrite write : batch.writes()) {
-                switch (write) {
-                    case StoreWrite.Put(byte[] key, StoreValue value) ->
-                            store.put(key, value.toArray());
-                    case StoreWrite.Delete(byte[] key) -> store.remove(key);
-                }
-            }
-        }
-
-        /** The log is cut below what the store has. */
-        void cutLog() {
-            rememberedAfterLsn = appliedLsn();
-        }
-
-        long takenLsn() {
-            return takenLsn;
-        }
-
-        /** Comes to know that it leads no more. */
-        void stopLeading() {
-            partition.stopLeading();
-            propagator.reset();
-        }
-
-        void completeReads() {
-            while (!reads.isEmpty()) {
-                reads.remove().run();
-            }
-        }
-
-        /** A new leader reads its rows at once. */
-        private void completeLeadershipScan() {
-            if (!group.equals(table) || partition.tableCatalog().isEmpty()) {
-                completeScans();
-            }
-        }
-
-        void completeScans() {
-            while (!scans.isEmpty()) {
-                scans.remove().run();
-            }
-        }
-
-        @Override
-        public OptionalLong propose(byte[] command) {
-            return group.propose(this, command);
-        }
-
-        @Override
-        public boolean holdsLease() {
-            return equals(group.leader);
-        }
-
-        @Override
-        public boolean servesEventually() {
-            return true;
-        }
-
-        @Override
-        public Optional<NodeId> leader() {
-            return Optional.empty();
-        }
-
-        @Override
-        public void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged) {
-            reads.add(() -> then.accept(store.get(key)));
-        }
-
-        @Override
-        public void scan(
-                byte[] from,
-                byte @Nullable [] to,
-                boolean forward,
-                Collector collector,
-                ScanEnd end) {
-            if (to == null) {
-                throw new AssertionError("a scan without an end");
-            }
-            scan(new StoreRange(from, to), collector, end);
-        }
-
-        @Override
-        public void scan(StoreRange range, Collector collector, ScanEnd end) {
-            scans.add(() -> {
-                for (var row : store.subMap(range.from(), range.to()).entrySet()) {
-                    if (!collector.collect(row.getKey(), row.getValue())) {
-                        break;
-                    }
-                }
-                end.done();
-            });
-        }
-
-        @Override
-        public long collectionBytesMax() {
-            return Long.MAX_VALUE;
-        }
-
-        @Override
-        public long wallClockMillis() {
-            return TimeUnit.NANOSECONDS.toMillis(nowNanos);
-        }
-
-        @Override
-        public void answer(Caller caller, PartitionResponse response) {}
-
-        @Override
-        public void corrupt(byte[] key, String detail) {
-            throw new AssertionError(detail);
-        }
-
-        @Override
-        public void evaluationFailed(Throwable cause) {
-            throw new AssertionError(cause);
-        }
-
-        @Override
-        public ReplicaDescriptor partition() {
-            return group.descriptor;
-        }
-
-        @Override
-        public Optional<TableCatalog> catalog() {
-            return partition.tableCatalog();
-        }
-
-        @Override
-        public long appliedLsn() {
-            return partition.appliedLsn();
-        }
-
-        @Override
-        public long committedLsn() {
-            return partition.committedLsn();
-        }
-
-        @Override
-        public boolean remembersAfter(long lsn) {
-            return lsn >= rememberedAfterLsn;
-        }
-
-        @Override
-        public LogEntry committed(long lsn) {
-            assertThat(lsn).as("of a committed entry").isLessThanOrEqualTo(takenLsn);
-            return group.log.get((int) lsn - 1);
-        }
-
-        @Override
-        public void hastenStore() {}
-
-        @Override
-        public void progressed(TableId of, long recordedBytes, long takenBytes) {
-            lacksBytes = recordedBytes - takenBytes;
-        }
-
-        @Override
-        public Records records() {
-            return partition.records();
-        }
-
-        @Override
-        public void trim(long upToLsn, long upToBytes) {
-            partition.trimRecords(upToLsn, upToBytes);
-        }
-
-        @Override
-        public void send(NodeId to, IndexMessage message) {
-            asked.add(to);
-            wire.add(new Envelope(message, this, null));
-        }
-
-        @Override
-        public long newCallId() {
-            return ++lastCall;
-        }
-
-        @Override
-        public long nowNanos() {
-            return nowNanos;
         }
     }
 }

@@ -3,7 +3,6 @@ package dev.stator.core.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.changes.IndexedTable.Envelope;
-import dev.stator.core.changes.IndexedTable.Replica;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.model.table.IndexStatus;
 import java.util.ArrayList;
@@ -12,8 +11,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever messages are lost, late or repeated, and whoever leads on either side, or goes on as if
- * it led: in the end an index holds exactly the entries of the table's items.
+ * Whatever messages are lost, late or repeated, whatever records are lost, and whoever leads on
+ * either side, or goes on as if it led: in the end an index holds exactly the entries of the
+ * table's items.
  *
  * <p>A failure names its seed. Replay it by {@code ./build -pl core -am test
  * -Dtest=PropagationPropertyTest -Dsurefire.failIfNoSpecifiedTests=false -Dstator.seed=N}, try more
@@ -44,14 +44,19 @@ class PropagationPropertyTest {
             run(seed);
             return;
         }
+        int repaired = 0;
         for (long next = 1; next <= SEEDS; next++) {
-            run(next);
+            repaired += run(next) > 0 ? 1 : 0;
         }
+        assertThat(repaired).as("histories with a repair").isGreaterThan(SEEDS / 10);
     }
 
-    private static void run(long seed) {
+    /** Returns how many repairs were begun. */
+    private static int run(long seed) {
         try {
-            new History(seed).run();
+            History history = new History(seed);
+            history.run();
+            return history.table.repairsBegun;
         } catch (Throwable e) {
             throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
         }
@@ -101,6 +106,8 @@ class PropagationPropertyTest {
             table.settle();
             assertThat(table.indexed()).isEqualTo(table.expected());
             assertThat(table.recordsLeft()).isZero();
+            assertThat(table.table.leader().records().bytes()).isZero();
+            assertThat(table.table.leader().propagator.repairs()).isFalse();
             assertThat(table.inLocalIndex())
                     .containsExactlyInAnyOrderElementsOf(
                             hasLocal ? table.itemsWithNotes() : List.of());
@@ -134,12 +141,19 @@ class PropagationPropertyTest {
                 case 18 -> electSource();
                 case 19 -> replace();
                 case 20 -> table.table.store();
-                case 21 -> {
-                    if (random.nextInt(4) == 0) {
-                        table.table.leader().cutLog();
-                    }
-                }
+                case 21 -> cutLog();
                 default -> electTarget();
+            }
+        }
+
+        /** The feature level rises at some time, in most histories. */
+        private void cutLog() {
+            table.recordsInLog |= random.nextInt(4) == 0;
+            switch (random.nextInt(8)) {
+                case 0, 1 -> table.table.leader().cutLog();
+                case 2 -> table.table.leader().loseFiles();
+                case 3 -> table.loseRecords();
+                default -> {}
             }
         }
 

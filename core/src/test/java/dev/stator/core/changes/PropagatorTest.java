@@ -3,7 +3,6 @@ package dev.stator.core.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.changes.IndexedTable.Envelope;
-import dev.stator.core.changes.IndexedTable.Replica;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
@@ -418,7 +417,7 @@ class PropagatorTest {
 
     @Test
     void aTableThatIsAlwaysWrittenToFillsItsIndexInAllTheSame() {
-        String note = "x".repeat(IndexFeed.PAGE_BYTES / 2);
+        String note = "x".repeat(FeedHost.PAGE_BYTES / 2);
         for (int i = 0; i < 8; i++) {
             table.put(IndexedTable.item("k" + i, LOW, note));
         }

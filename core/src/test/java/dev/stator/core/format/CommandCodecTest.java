@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.store.StoreValue;
+import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.AttributeValue;
@@ -12,7 +13,9 @@ import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -120,6 +123,14 @@ class CommandCodecTest {
         assertThat(CommandCodec.needsRoom(CommandCodec.encode(command()))).isTrue();
         Command trim = new Command.RecordsTrimmed(1, 1);
         assertThat(CommandCodec.needsRoom(CommandCodec.encode(trim))).isFalse();
+    }
+
+    @Test
+    void theEndOfRowsAndARepairKeepTheirForms() {
+        assertForm(new Command.RecordsInLog(), "010e");
+        FeedPosition repair = FeedPosition.ofRepair(7, KeyRange.ALL);
+        assertForm(
+                new Command.IndexChanges(new GroupId(3), repair, List.of()), "010503070002000000");
     }
 
     private static void assertForm(Command command, String golden) {

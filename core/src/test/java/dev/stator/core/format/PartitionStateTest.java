@@ -38,7 +38,8 @@ class PartitionStateTest {
 
     @Test
     void aGroupWithRecordsIsWrittenInTheNewerVersion() {
-        PartitionState.Records records = new PartitionState.Records(true, 300, 7, 200);
+        PartitionState.Records records =
+                new PartitionState.Records(true, 300, 7, 200, PartitionState.Records.ALL_IN_ROWS);
         PartitionState state =
                 new PartitionState(
                         STATE.appliedBallot(),
@@ -60,6 +61,19 @@ class PartitionStateTest {
     }
 
     @Test
+    void whereRowsEndIsWrittenLast() {
+        PartitionState state =
+                new PartitionState(
+                        STATE.appliedBallot(),
+                        STATE.maxDeleteMicros(),
+                        new PartitionState.Records(true, 300, 7, 200, 9),
+                        Optional.empty(),
+                        SplitHistory.NONE);
+        assertThat(state.encode()).startsWith(5).endsWith(9);
+        assertThat(PartitionState.decode(state.encode())).isEqualTo(state);
+    }
+
+    @Test
     void whatIsMalformedIsRefused() {
         byte[] bytes = STATE.encode();
         for (int length = 1; length < bytes.length; length++) {
@@ -69,9 +83,9 @@ class PartitionStateTest {
         }
         assertThatThrownBy(() -> PartitionState.decode(Arrays.copyOf(bytes, bytes.length + 1)))
                 .isInstanceOf(MalformedEncodingException.class);
-        bytes[0] = 5;
+        bytes[0] = 6;
         assertThatThrownBy(() -> PartitionState.decode(bytes))
                 .isInstanceOf(MalformedEncodingException.class)
-                .hasMessageContaining("version of a replica's state: 5");
+                .hasMessageContaining("version of a replica's state: 6");
     }
 }

@@ -164,6 +164,20 @@ class SplitOrdersTest extends ShardFixture {
                 .noneMatch(sent -> sent.message() instanceof SnapshotMessage.SnapshotOffer);
     }
 
+    /** The child would not go on with it. */
+    @Test
+    void noSplitIsMadeWhileAnIndexIsInRepair() {
+        defineIndex();
+        orderSplit();
+        holdAll(B, C);
+        assertThat(isSplitProposed()).as("before the index has answered").isFalse();
+
+        indexIsAt(FeedPosition.ofRepair(1, KeyRange.ALL));
+        holdAll(B, C);
+
+        assertThat(isSplitProposed()).isFalse();
+    }
+
     /** Else a change by the parent could reach the index after a later one by the child. */
     @Test
     void everyIndexHasTakenAllThatIsBelowTheSplit() {

@@ -31,7 +31,7 @@ class EntryEffectsTest {
                         command),
                 PARTITION,
                 new LocalIndexes(PARTITION),
-                new Records(true, 200, 10, 50));
+                new Records(true, 200, 10, 50, Records.ALL_IN_ROWS));
     }
 
     @Test
@@ -43,7 +43,8 @@ class EntryEffectsTest {
                 .containsExactly(
                         new StoreWrite.Delete(StoreKey.change(GROUP, 11)),
                         new StoreWrite.Delete(StoreKey.change(GROUP, 12)));
-        assertThat(effects.records()).isEqualTo(new Records(true, 200, 12, 100));
+        assertThat(effects.records())
+                .isEqualTo(new Records(true, 200, 12, 100, Records.ALL_IN_ROWS));
     }
 
     @Test

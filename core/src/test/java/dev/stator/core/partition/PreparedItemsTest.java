@@ -295,7 +295,7 @@ class PreparedItemsTest {
         leader.call(put("a", 1));
         leader.call(preparePut("a", 2));
         PartitionState before = PartitionState.decode(host.state);
-        Records records = before.records().plus((int) Bounds.RECORD_BYTES_MAX);
+        Records records = before.records().plus(1, (int) Bounds.RECORD_BYTES_MAX);
         host.state =
                 new PartitionState(
                                 before.appliedBallot(),

@@ -118,6 +118,11 @@ class SplitterTest {
         var change = new Command.Change.Put(key(pk), StoredItem.of(entry, 1, ItemSize.of(entry)));
         var piece =
                 new Command.IndexChanges(SOURCE, from.withLsn(from.lsn() + 10), List.of(change));
+        return give(index, from, piece);
+    }
+
+    private static Optional<FeedPosition> give(
+            LeaderFixture index, FeedPosition from, Command.IndexChanges piece) {
         GroupId group = index.partition.descriptor().group();
         List<Optional<FeedPosition>> answers = new ArrayList<>();
         index.partition.takeChanges(
@@ -242,6 +247,28 @@ class SplitterTest {
         assertThat(feed(parent, AT_10, UPPER)).isEmpty();
         assertThat(feed(parent, AT_10, LOWER)).contains(AT_10.withLsn(20));
         assertThat(feed(child, AT_10, UPPER)).contains(AT_10.withLsn(20));
+    }
+
+    /** The child would never hear that it lacks changes. */
+    @Test
+    void anIndexBeginsNoRepairForTheRangeThatItHadBeforeItsSplit() {
+        KeyRange before = parent.partition.descriptor().range();
+        split();
+        FeedPosition outdated = FeedPosition.ofRepair(10, before);
+        FeedPosition right = FeedPosition.ofRepair(10, parent.partition.descriptor().range());
+
+        assertThat(
+                        give(
+                                parent,
+                                FeedPosition.START,
+                                new Command.IndexChanges(SOURCE, outdated, List.of())))
+                .isEmpty();
+        assertThat(
+                        give(
+                                parent,
+                                FeedPosition.START,
+                                new Command.IndexChanges(SOURCE, right, List.of())))
+                .contains(right);
     }
 
     /** It would stand above the split in the parent's log, with keys of the child. */

@@ -14,6 +14,7 @@ import static dev.stator.core.partition.Requests.vIs;
 import static dev.stator.core.partition.Requests.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.format.Command;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StreamEntry;
 import dev.stator.core.wire.ItemChange;
@@ -145,7 +146,7 @@ class StreamTest {
             leader.send(put(pk, 1));
         }
         table.host.completeReads();
-        leader.partition.trimRecords(0, 0);
+        leader.partition.changeRecords(new Command.RecordsTrimmed(0, 0));
         leader.partition.stopLeading();
         leader.log.subList(1, leader.log.size()).clear();
         leader.lead();
@@ -308,11 +309,11 @@ class StreamTest {
     void recordsAreTrimmedByOneEntryAtATimeAlsoUnderTheNextLeader() {
         table.stream(StreamViewType.NEW_IMAGE);
         int entries = leader.log.size();
-        leader.partition.trimRecords(1, 0);
-        leader.partition.trimRecords(1, 0);
+        leader.partition.changeRecords(new Command.RecordsTrimmed(1, 0));
+        leader.partition.changeRecords(new Command.RecordsTrimmed(1, 0));
         assertThat(leader.log).hasSize(entries + 1);
         leader.applyAll();
-        leader.partition.trimRecords(2, 0);
+        leader.partition.changeRecords(new Command.RecordsTrimmed(2, 0));
         assertThat(leader.log).hasSize(entries + 2);
 
         leader.partition.stopLeading();
@@ -320,7 +321,7 @@ class StreamTest {
         leader.lead();
         leader.host.completeScans();
         entries = leader.log.size();
-        leader.partition.trimRecords(2, 0);
+        leader.partition.changeRecords(new Command.RecordsTrimmed(2, 0));
         assertThat(leader.log).hasSize(entries + 1);
     }
 

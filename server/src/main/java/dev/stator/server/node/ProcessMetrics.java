@@ -286,6 +286,13 @@ final class ProcessMetrics {
                         each ->
                                 each.stream().mapToLong(Lag::nanos).max().orElse(0)
                                         / NANOS_PER_SECOND));
+        all.metricSnapshot(
+                perIndex(
+                        "stator_index_repairs",
+                        "Partitions that repair a global secondary index from their items.",
+                        lags,
+                        names,
+                        each -> each.stream().filter(Lag::repairs).count()));
     }
 
     private static void name(TableDescriptor table, Map<TableId, Labels> names) {

@@ -514,6 +514,18 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     }
 
     @Override
+    public void repairsIndex(GroupId source, TableId index, boolean repairs) {
+        if (repairs) {
+            LOG.warn(
+                    "{} repairs the index {} from its items: change records are lost",
+                    source,
+                    index);
+        } else {
+            LOG.info("{} has repaired the index {}", source, index);
+        }
+    }
+
+    @Override
     public void evaluationFailed(GroupId group, Throwable cause) {
         LOG.error("a request to {} could not be evaluated: {}", group, cause, cause);
     }

@@ -289,6 +289,7 @@ public final class StoreLoop implements AutoCloseable {
         flusher.execute(() ->
                 orReport(() -> {
                     changes.flush();
+                    backlog.flush(listener.spareBytes());
                     then.run();
                 }));
     }

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
@@ -53,6 +54,8 @@ final class MessageWatch {
                     happened(RareEvent.SNAPSHOT_COMPLETE);
                 }
             }
+            case IndexMessage.LogTold told when !told.entries().isEmpty() ->
+                    happened(RareEvent.RECORDS_OF_OTHER_MEMBER);
             case SnapshotMessage.SnapshotRefused _ -> happened(RareEvent.SNAPSHOT_REFUSED);
             case SplitMessage.SplitDecided decided ->
                     happened(decided.lsn() == 0 ? RareEvent.SPLIT_DECLINED : RareEvent.SPLIT_MADE);

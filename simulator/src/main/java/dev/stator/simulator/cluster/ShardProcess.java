@@ -17,6 +17,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
@@ -394,8 +395,9 @@ final class ShardProcess implements ShardPort {
         read(
                 () -> {
                     process.backlog()
-                            .orElseThrow()
-                            .read(group, afterLsn, toLsn, ChangeVisitor.of(collector));
+                            .ifPresent(files ->
+                                    files.read(
+                                            group, afterLsn, toLsn, ChangeVisitor.of(collector)));
                     return true;
                 },
                 _ -> then.run(),
@@ -551,6 +553,13 @@ final class ShardProcess implements ShardPort {
     @Override
     public void systemLeadership(boolean leads, long ballotRound) {
         process.admin().systemLeadership(leads, ballotRound);
+    }
+
+    @Override
+    public void repairsIndex(GroupId source, TableId index, boolean repairs) {
+        process.node()
+                .simulation()
+                .happened(repairs ? RareEvent.INDEX_REPAIR_BEGUN : RareEvent.INDEX_REPAIRED);
     }
 
     @Override

@@ -92,6 +92,9 @@ final class StoreProcess {
                 () -> {
                     try {
                         process.changes().flush();
+                        if (process.backlog().isPresent()) {
+                            process.backlog().get().flush(Long.MAX_VALUE);
+                        }
                         process.after(NOTICE_NANOS, then);
                     } catch (IOException e) {
                         process.ioFailed(e);

@@ -96,7 +96,7 @@ public enum RareEvent {
     FILE_INGESTED("a store ingests a file of a snapshot"),
     SNAPSHOT_INTERRUPTED("a node starts with a store that a snapshot has voided"),
     LOG_CUT("a leader has the log cut"),
-    BACKLOG_READ("a leader reads from files what a member lacks"),
+    BACKLOG_READ("a leader reads from files what a member or an index lacks"),
 
     // Splits
     SPLIT_MADE("a partition is split"),
@@ -131,6 +131,10 @@ public enum RareEvent {
     INDEX_CREATED("an index is made of a table that is in use"),
     INDEX_USED_AT_ONCE("an index is used elsewhere as soon as somebody was told that it can be"),
     INDEX_DELETED("an index of a table that is in use is deleted"),
+    RECORDS_OF_OTHER_MEMBER("a leader gets change records for an index from another member"),
+    INDEX_REPAIR_BEGUN(
+            "a leader finds that change records are lost, or that an index is in repair"),
+    INDEX_REPAIRED("a partition has repaired an index from its items"),
     INDEX_CHANGE_UNKNOWN("whether an index is made or deleted stays unknown at first");
 
     private final String description;

@@ -62,7 +62,7 @@ public final class Nemesis {
         this.strikesLeft = strikesMax;
         this.machines = new Machines(cluster, simulation.split());
         this.partitions = new Partitions(cluster, simulation.split(), () -> active);
-        this.sieves = new Sieves(cluster, simulation.split(), () -> active);
+        this.sieves = new Sieves(cluster, simulation.split(), () -> active, swarm.indexed());
         this.hunt = new Hunt(cluster, swarm, machines, partitions, () -> active);
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.simulator.fault;
 
+import dev.stator.core.wire.IndexMessage;
 import dev.stator.simulator.cluster.MessageKind;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
@@ -21,6 +22,7 @@ final class Sieves {
     private final Simulation simulation;
     private final SplittableRandom random;
     private final BooleanSupplier active;
+    private final boolean indexed;
 
     /** Between which machines. */
     private enum Shape {
@@ -33,8 +35,14 @@ final class Sieves {
 
     /**
      * @param active whether faults still come
+     * @param indexed whether there are global indexes: half of the sieves make them lag then
      */
-    Sieves(SimulatedCluster cluster, SplittableRandom random, BooleanSupplier active) {
+    Sieves(
+            SimulatedCluster cluster,
+            SplittableRandom random,
+            BooleanSupplier active,
+            boolean indexed) {
+        this.indexed = indexed;
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.random = random;
@@ -44,7 +52,10 @@ final class Sieves {
     void strike() {
         List<MessageKind> kinds =
                 random.nextInt(4) == 0 ? MessageKind.ALL : MessageKind.REPLICATION;
-        MessageKind kind = kinds.get(random.nextInt(kinds.size()));
+        MessageKind kind =
+                indexed && random.nextBoolean()
+                        ? new MessageKind(IndexMessage.TakeChanges.class)
+                        : kinds.get(random.nextInt(kinds.size()));
         boolean lost = random.nextBoolean();
         long lateMillis = lost ? 0 : 50 + random.nextLong(3_000);
         Shape shape = Shape.values()[random.nextInt(Shape.values().length)];

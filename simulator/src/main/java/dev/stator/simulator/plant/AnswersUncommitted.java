@@ -79,6 +79,7 @@ final class AnswersUncommitted implements ShardPlant {
                     Command.TableDefined _,
                     Command.SplitOff _,
                     Command.SplitDeclined _,
+                    Command.RecordsInLog _,
                     Command.RecordsTrimmed _ ->
                     List.of();
         };

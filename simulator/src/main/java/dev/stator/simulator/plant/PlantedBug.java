@@ -44,6 +44,7 @@ public enum PlantedBug {
     RESUME_ANOTHER_SNAPSHOT("a copy goes on from another snapshot as if that were its own"),
     KEEP_ENTRY_WITHOUT_CONTENT(
             "a member that lags is sent from files an entry without its command"),
+    SKIP_SWEEP("the repair of an index leaves the entries that no item has any more"),
     END_SHARDS_EARLY(
             "a shard of a stream is said to have ended before entries that its readers have seen"),
     APPLY_OUT_OF_RANGE("a parent applies a write to a key that it has split off"),
@@ -95,6 +96,11 @@ public enum PlantedBug {
         };
     }
 
+    /** Whether the mistake shows only in global indexes. */
+    public boolean needsIndexes() {
+        return this == SKIP_SWEEP;
+    }
+
     /** Whether the mistake shows only where snapshots are sent while clients write. */
     public boolean needsSnapshots() {
         return this == SNAPSHOT_AHEAD_OF_POSITION || this == RESUME_ANOTHER_SNAPSHOT;
@@ -130,6 +136,7 @@ public enum PlantedBug {
             case COUNT_FORMER_MEMBERS -> new CountsFormerMembers(gate);
             case RESUME_ANOTHER_SNAPSHOT -> new ResumesAnotherSnapshot();
             case KEEP_ENTRY_WITHOUT_CONTENT -> new Rewriting.EmptiesKeptEntries();
+            case SKIP_SWEEP -> new Rewriting.ListsNoEntries();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
             case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();
             case SERVE_FROM_BOTH_HALVES -> new WrongSplits.ServesFromBoth();

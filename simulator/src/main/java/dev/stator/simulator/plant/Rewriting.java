@@ -3,6 +3,7 @@ package dev.stator.simulator.plant;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.replication.Ballot;
@@ -104,6 +105,20 @@ final class Rewriting {
                     new LogEntry(
                             last.lsn(), last.ballot(), LogEntry.Kind.BALLOT_START, new byte[0]));
             return kept;
+        }
+    }
+
+    /** A partition of an index says that it has no entries. */
+    static final class ListsNoEntries implements ShardPlant {
+        @Override
+        public Envelope leaving(Envelope envelope) {
+            if (envelope.message() instanceof IndexMessage.EntriesListed page) {
+                Message none =
+                        new IndexMessage.EntriesListed(
+                                page.callId(), page.group(), page.source(), List.of(), false);
+                return new Envelope(envelope.from(), envelope.to(), none);
+            }
+            return envelope;
         }
     }
 }

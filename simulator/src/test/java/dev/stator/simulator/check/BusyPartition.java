@@ -14,6 +14,7 @@ import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
@@ -209,10 +210,15 @@ final class BusyPartition implements ClusterObserver {
     private void write(int item) {
         ItemKey key = new ItemKey(TABLE, "all", "item%03d".formatted(item));
         ItemImage image = ItemImage.of(OptionalLong.of(++writes), OptionalLong.empty());
+        put(cluster, key, ItemForm.item(key, image, writes, ITEM_BYTES));
+    }
+
+    /** By the first node that takes it; nobody waits for the answer. */
+    static void put(SimulatedCluster cluster, ItemKey key, Item item) {
         PutItemRequest put =
                 new PutItemRequest(
-                        TABLE,
-                        ItemForm.item(key, image, writes, ITEM_BYTES),
+                        key.table(),
+                        item,
                         WriteCondition.NONE,
                         ExpressionAttributes.NONE,
                         new WriteReturns(

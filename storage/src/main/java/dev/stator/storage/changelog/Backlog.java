@@ -7,17 +7,18 @@ import dev.stator.replication.LogEntry;
 import dev.stator.storage.disk.Disk;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The entries that members of a node's groups lack, and that the logs in memory have no room for:
- * files like those of the streams' {@link ChangeLog}, under the same budget. They are files apart
- * since they go after an hour, and before any of a stream does.
+ * The entries that members of a node's groups and global indexes lack, and that the logs in memory
+ * have no room for: files like those of the streams' {@link ChangeLog}, under the same budget. They
+ * are files apart since they go after an hour, and before any of a stream does.
  *
- * <p>A member that finds a gap gets a snapshot. So all files go where one cannot be written, or the
- * disk is full, and the node goes on.
+ * <p>A member that finds a gap gets a snapshot, and an index is repaired. So all files go where one
+ * cannot be written, or the disk is full, and the node goes on.
  *
  * <p>Entries are kept and read by any thread; {@link #tidy} and {@link #close} have one owner.
  */
@@ -109,6 +110,17 @@ public final class Backlog implements AutoCloseable {
      * @throws IOException where files cannot even be deleted
      */
     public void tidy(long nowMillis, long spareBytes) throws IOException {
+        write(spareBytes, OptionalLong.of(nowMillis));
+    }
+
+    /** Writes what was taken, as {@link #tidy} does, and needs no room for sealing a file. */
+    public void flush(long spareBytes) throws IOException {
+        if (!files.isFlushed()) {
+            write(spareBytes, OptionalLong.empty());
+        }
+    }
+
+    private void write(long spareBytes, OptionalLong tidiedAtMillis) throws IOException {
         long flushedBytes = unflushedBytes.get();
         boolean diskIsFull = spareBytes < 2 * flushedBytes; // A file is sealed by a copy.
         if (diskIsFull) {
@@ -116,7 +128,9 @@ public final class Backlog implements AutoCloseable {
         } else {
             try {
                 files.flush();
-                files.tidy(nowMillis, _ -> false);
+                if (tidiedAtMillis.isPresent()) {
+                    files.tidy(tidiedAtMillis.getAsLong(), _ -> false);
+                }
                 files.shrinkTo(streams.roomBytes());
             } catch (IOException e) {
                 onLoss.accept(GIVEN_UP + e.getMessage());

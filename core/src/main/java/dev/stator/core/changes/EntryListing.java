@@ -1,0 +1,55 @@
+package dev.stator.core.changes;
+
+import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.ListEntries;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.expression.DocumentPath;
+import dev.stator.model.expression.Projection;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Tells a partition of a table that repairs an index which entries a partition of that has. */
+public final class EntryListing {
+    private static final PartitionRequest.PageBounds BOUNDS =
+            new PartitionRequest.PageBounds(FeedPage.COUNT, FeedHost.PAGE_BYTES);
+
+    private EntryListing() {}
+
+    /**
+     * @param answer given nothing where the partition does not serve all of the range here and now
+     */
+    public static void list(
+            Partition partition, ListEntries asked, Consumer<Optional<EntriesListed>> answer) {
+        Projection keys = new Projection(asked.keyNames().stream().map(DocumentPath::of).toList());
+        PartitionHost.OwnCaller caller =
+                response ->
+                        answer.accept(
+                                response instanceof PartitionResponse.Page page
+                                        ? Optional.of(listed(asked, page))
+                                        : Optional.empty());
+        partition.handle(
+                caller,
+                new PartitionRequest.Range(
+                        asked.range(),
+                        true,
+                        true,
+                        Optional.empty(),
+                        Optional.of(keys),
+                        BOUNDS,
+                        false,
+                        asked.keyNames(),
+                        Optional.empty()));
+    }
+
+    private static EntriesListed listed(ListEntries asked, PartitionResponse.Page page) {
+        return new EntriesListed(
+                asked.callId(),
+                asked.group(),
+                asked.source(),
+                page.items(),
+                page.lastKey().isPresent());
+    }
+}

@@ -1,0 +1,66 @@
+package dev.stator.core.changes;
+
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.ScanEnd;
+import dev.stator.core.store.StoreRange;
+import dev.stator.model.codec.MalformedEncodingException;
+import org.jspecify.annotations.Nullable;
+
+/** Collects a page of what a feed reads. Used by one thread at a time. */
+abstract class FeedPage implements Collector {
+    /** A page ends with the record or item that reaches so many, or {@link FeedHost#PAGE_BYTES}. */
+    static final int COUNT = 1_000;
+
+    private long bytes;
+    private int count;
+    private byte @Nullable [] corruptKey;
+    private String corruptDetail = "";
+
+    boolean full() {
+        return bytes >= FeedHost.PAGE_BYTES || count >= COUNT;
+    }
+
+    void count(long bytesOfOne) {
+        bytes += bytesOfOne;
+        count++;
+    }
+
+    abstract void add(byte[] key, byte[] value);
+
+    @Override
+    public boolean collect(byte[] key, byte[] value) {
+        try {
+            add(key, value);
+        } catch (MalformedEncodingException e) {
+            corruptKey = key;
+            corruptDetail = String.valueOf(e.getMessage());
+            return false;
+        }
+        count(value.length);
+        return !full();
+    }
+
+    /**
+     * Fills it from the store.
+     *
+     * @param sound not called where the store is damaged: the host takes the content away then
+     */
+    void read(FeedHost host, StoreRange range, Runnable sound) {
+        host.scan(
+                range,
+                this,
+                new ScanEnd() {
+                    @Override
+                    public void done() {
+                        if (corruptKey == null) {
+                            sound.run();
+                        } else {
+                            host.corrupt(corruptKey, corruptDetail);
+                        }
+                    }
+
+                    @Override
+                    public void damaged() {}
+                });
+    }
+}

@@ -1,0 +1,35 @@
+package dev.stator.core.changes;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.store.StoreRange;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Items of a partition of a table, in the order of their keys. */
+final class ItemPage extends FeedPage {
+    private final List<Found> found = new ArrayList<>();
+
+    record Found(PlacementKey key, StoredItem item) {}
+
+    /** Reads the first items of a range. */
+    static void read(FeedHost host, KeyRange range, Consumer<ItemPage> then) {
+        ItemPage page = new ItemPage();
+        StoreRange items = StoreKey.itemsOf(host.partition().tableId(), range);
+        page.read(host, items, () -> then.accept(page));
+    }
+
+    List<Found> found() {
+        return found;
+    }
+
+    @Override
+    void add(byte[] key, byte[] value) {
+        StoredItem item = StoredItem.parse(value);
+        item.item();
+        found.add(new Found(StoreKey.placementKey(key), item));
+    }
+}

@@ -1,0 +1,151 @@
+package dev.stator.core.changes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.changes.IndexedTable.Envelope;
+import dev.stator.core.wire.IndexMessage;
+import dev.stator.model.table.IndexStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A new leader's log in memory lacks change records that the index has not taken. */
+class RepairTest {
+    /** A page holds three such items. */
+    private static final String NOTE = "x".repeat(FeedHost.PAGE_BYTES / 3);
+
+    private static final int ITEMS = 10;
+
+    private final IndexedTable table = new IndexedTable();
+
+    @BeforeEach
+    void lag() {
+        table.recordsInLog = true;
+        table.define(IndexStatus.ACTIVE);
+        table.settle();
+        for (int i = 0; i < ITEMS; i++) {
+            table.put(IndexedTable.item("k" + i, "red", NOTE));
+        }
+        table.settle();
+        for (int i = 1; i < ITEMS; i += 2) {
+            table.put(IndexedTable.item("k" + i, "blue", NOTE));
+        }
+        table.delete("k2");
+        table.commit();
+        table.wire.clear();
+        table.table.electAgain();
+    }
+
+    private Replica leader() {
+        return table.table.leader();
+    }
+
+    /** Delivers one message, or else lets time pass. */
+    private void step() {
+        if (table.wire.isEmpty()) {
+            table.pass(FeedTarget.RETRY_NANOS);
+        } else {
+            table.deliver(table.wire.getFirst());
+        }
+        table.commit();
+    }
+
+    private void assertWhole(int repairs) {
+        table.settle();
+        assertThat(table.indexed()).isEqualTo(table.expected()).hasSize(ITEMS - 1);
+        assertThat(table.repairsBegun).isEqualTo(repairs);
+        assertThat(leader().propagator.lags().values()).containsExactly(Propagator.Lag.NONE);
+    }
+
+    @Test
+    void itsFilesHaveThem() {
+        leader().cutLog();
+        table.othersKeepAfterLsn = Long.MAX_VALUE;
+
+        assertWhole(0);
+    }
+
+    @Test
+    void anotherMemberHasThem() {
+        leader().loseFiles();
+
+        assertWhole(0);
+    }
+
+    @Test
+    void nobodyHasThemAndWhatHasNotChangedStaysInTheIndexThroughout() {
+        var unchanged = table.indexed();
+        unchanged.entrySet().retainAll(table.expected().entrySet());
+        table.loseRecords();
+        boolean wasShown = false;
+
+        for (int i = 0; i < 200; i++) {
+            step();
+            assertThat(table.indexed()).containsAllEntriesOf(unchanged);
+            wasShown |= leader().propagator.lags().firstEntry().getValue().repairs();
+        }
+
+        assertThat(wasShown).isTrue();
+        assertWhole(1);
+    }
+
+    @Test
+    void aMemberThatDoesNotAnswerIsWaitedForAWhile() {
+        leader().loseFiles();
+        long sinceNanos = table.nowNanos;
+
+        for (int i = 0; i < 2_000 && table.repairsBegun == 0; i++) {
+            table.wire.removeIf(sent -> sent.message() instanceof IndexMessage.AskLog);
+            step();
+        }
+
+        assertThat(table.nowNanos - sinceNanos).isGreaterThanOrEqualTo(RecordFinder.ASK_NANOS_MAX);
+        assertWhole(1);
+    }
+
+    @Test
+    void aDeposedLeaderBeginsNoRepair() {
+        table.loseRecords();
+        Replica deposed = leader();
+        table.table.elect();
+
+        List<IndexMessage> sent = goOn(deposed);
+
+        assertThat(sent).anyMatch(IndexMessage.AskLog.class::isInstance);
+        assertThat(table.repairsBegun).isZero();
+    }
+
+    /** Its successor may have split the partition, and the index knows newer items than it. */
+    @Test
+    void aDeposedLeaderReadsNoItemsForARepair() {
+        table.loseRecords();
+        for (int i = 0; i < 100 && table.repairsBegun == 0; i++) {
+            step();
+        }
+        Replica deposed = leader();
+        table.table.elect();
+
+        goOn(deposed);
+
+        assertThat(List.of(table.position(0), table.position(1)))
+                .allMatch(position -> position.isInRepair() && !position.backfilled());
+    }
+
+    /** Only what this replica says and is told arrives; returns that. */
+    private List<IndexMessage> goOn(Replica replica) {
+        List<IndexMessage> delivered = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            for (Envelope sent : List.copyOf(table.wire)) {
+                if (replica.equals(sent.from()) || replica.equals(sent.to())) {
+                    delivered.add(sent.message());
+                    table.deliver(sent);
+                }
+            }
+            table.commit();
+            replica.completeScans();
+            replica.propagator.advance();
+        }
+        return delivered;
+    }
+}
