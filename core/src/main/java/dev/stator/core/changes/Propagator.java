@@ -165,9 +165,9 @@ public final class Propagator {
         long lsn = host.appliedLsn();
         long bytes = records.recordedBytes();
         if (!feeds.isEmpty()) {
-            bytes = Long.MAX_VALUE;
+            lsn = Long.MAX_VALUE;
             for (IndexFeed feed : feeds.values()) {
-                if (feed.doneBytes() < bytes) {
+                if (feed.doneLsn() < lsn) { // A feed needs entries that are no records, too.
                     bytes = feed.doneBytes();
                     lsn = feed.doneLsn();
                 }

@@ -34,8 +34,8 @@ final class RecordFinder {
         private final AskLog question;
         private final RecordPage page;
         private final Consumer<Optional<RecordPage>> then;
-        private final long sinceNanos;
         private final Set<NodeId> lacking = new HashSet<>();
+        private long sinceNanos;
         private long askAtNanos;
 
         Search(AskLog question, RecordPage page, Consumer<Optional<RecordPage>> then, long now) {
@@ -102,6 +102,9 @@ final class RecordFinder {
         Search open = search;
         if (open == null) {
             return;
+        }
+        if (!host.serves()) {
+            open.sinceNanos = host.nowNanos(); // It may be this leader that is cut off.
         }
         List<NodeId> left = new ArrayList<>(host.otherMembers());
         left.removeAll(open.lacking);

@@ -93,6 +93,9 @@ final class IndexedTable {
     /** Whether the feature level lets change records do without rows. */
     boolean recordsInLog;
 
+    /** Whether leaders go without a lease, as where they hear no other member. */
+    boolean leasesLapse;
+
     /** What is not above the other members lack. */
     long othersKeepAfterLsn;
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.changes.IndexedTable.Envelope;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +57,7 @@ class RepairTest {
         table.settle();
         assertThat(table.indexed()).isEqualTo(table.expected()).hasSize(ITEMS - 1);
         assertThat(table.repairsBegun).isEqualTo(repairs);
-        assertThat(leader().propagator.lags().values()).containsExactly(Propagator.Lag.NONE);
+        assertThat(leader().propagator.lags().values()).containsOnly(Propagator.Lag.NONE);
     }
 
     @Test
@@ -102,6 +104,55 @@ class RepairTest {
 
         assertThat(table.nowNanos - sinceNanos).isGreaterThanOrEqualTo(RecordFinder.ASK_NANOS_MAX);
         assertWhole(1);
+    }
+
+    @Test
+    void aLeaderThatWasCutOffWaitsForItsMembersOnceItIsBack() {
+        leader().loseFiles();
+        stepWithout(IndexMessage.AskLog.class::isInstance);
+        table.leasesLapse = true;
+        table.pass(2 * RecordFinder.ASK_NANOS_MAX);
+        table.wire.clear();
+
+        table.leasesLapse = false;
+
+        assertWhole(0);
+    }
+
+    /** Both have taken the same records, and one has read further in the log. */
+    @Test
+    void noTrimTakesAwayWhatAnotherFeedIsAskingFor() {
+        table.settle();
+        TableId second = table.defineWithSecond(IndexedTable.NOTE).placement().id();
+        table.settle();
+        table.put(IndexedTable.item("k1", "green", "n"));
+        table.commit();
+        long recordLsn = table.table.lastLsn();
+        for (int i = 0; i < 20; i++) {
+            table.table.electAgain(); // Entries that are no records.
+        }
+        table.put(IndexedTable.item("k3", "green", "n"));
+        table.commit();
+        table.wire.clear();
+        table.table.electAgain();
+        leader().loseFiles();
+
+        stepWithout(message ->
+                message instanceof IndexMessage.AskLog ask
+                        && ask.afterLsn() >= recordLsn + (ask.index().equals(second) ? 0 : 10));
+        table.othersKeepAfterLsn = leader().records().trimmedLsn();
+
+        assertThat(table.othersKeepAfterLsn).isGreaterThanOrEqualTo(recordLsn);
+        assertWhole(0);
+    }
+
+    /** Lets enough time pass for a trim, in which these messages are lost. */
+    private void stepWithout(Predicate<IndexMessage> isLost) {
+        long untilNanos = table.nowNanos + 2 * Propagator.TRIM_NANOS;
+        while (table.nowNanos < untilNanos) {
+            table.wire.removeIf(sent -> isLost.test(sent.message()));
+            step();
+        }
     }
 
     @Test

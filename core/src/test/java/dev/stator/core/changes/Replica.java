@@ -138,7 +138,7 @@ final class Replica implements PartitionHost, FeedHost {
 
     @Override
     public boolean holdsLease() {
-        return equals(group.leader());
+        return equals(group.leader()) && !all.leasesLapse;
     }
 
     @Override
