@@ -148,7 +148,7 @@ final class Expiry {
      */
     long advance(Optional<TableCatalog> catalog, long nowNanos) {
         if (catalog.isPresent()) {
-            follow(catalog.get().definition().timeToLive());
+            follow(catalog.get().definition().timeToLive(), nowNanos);
         }
         if (rule == null) {
             return Long.MAX_VALUE;
@@ -173,7 +173,7 @@ final class Expiry {
         return Math.max(0, nextNanos - nowNanos);
     }
 
-    private void follow(TableSettings.@Nullable TimeToLive timeToLive) {
+    private void follow(TableSettings.@Nullable TimeToLive timeToLive, long nowNanos) {
         if (timeToLive == null || !timeToLive.enabled()) {
             if (rule != null) {
                 stop();
@@ -182,6 +182,8 @@ final class Expiry {
             stop();
             rule = new ExpiryRule(timeToLive.attributeName());
             enabledAtMillis = timeToLive.changedAtMillis();
+            nextNanos = nowNanos;
+            backlog.countFrom(nowNanos);
         }
     }
 

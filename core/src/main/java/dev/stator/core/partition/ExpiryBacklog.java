@@ -30,6 +30,11 @@ final class ExpiryBacklog {
 
     private long countAtNanos;
 
+    /** Items begin to expire here: the first count is due at once. */
+    void countFrom(long nowNanos) {
+        countAtNanos = nowNanos;
+    }
+
     ExpiredItems size() {
         return oldestSeconds == 0 ? ExpiredItems.NONE : new ExpiredItems(items, oldestSeconds);
     }

@@ -34,7 +34,9 @@ class ExpiryTest {
     private final TrackedTable table = new TrackedTable();
     private final LeaderFixture leader = table.leader;
     private final ScriptedHost host = table.host;
-    private long nowNanos;
+
+    /** A monotonic clock begins anywhere, also below zero. */
+    private long nowNanos = -TimeUnit.DAYS.toNanos(1);
 
     ExpiryTest() {
         host.wallClockMillis = 2_000_000_000_000L;
