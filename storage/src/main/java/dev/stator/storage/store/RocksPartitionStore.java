@@ -88,7 +88,7 @@ public final class RocksPartitionStore implements PartitionStore {
      * thread, shortens the start.
      */
     public static void loadNativeLibrary() {
-        RocksDB.loadLibrary();
+        RocksLibrary.load();
     }
 
     /** Opens the store of a node that is started for the first time, creating what is missing. */
