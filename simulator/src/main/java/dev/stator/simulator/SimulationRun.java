@@ -20,6 +20,7 @@ import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.Nemesis;
 import dev.stator.simulator.fault.Swarm;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.workload.ExpiringTable;
 import dev.stator.simulator.workload.FinalReading;
 import dev.stator.simulator.workload.IndexClient;
 import dev.stator.simulator.workload.SimulatedTable;
@@ -64,6 +65,7 @@ public final class SimulationRun {
     private static final int PARTITIONS_MAX = 10;
 
     private static final int INDEXED_PARTITIONS_MAX = 20;
+    private static final int EXPIRING_PARTITIONS_MAX = 14;
 
     /** Where shards of streams must end. */
     private static final long SHARD_MILLIS = 3_000;
@@ -82,6 +84,7 @@ public final class SimulationRun {
     private final boolean streamed;
     private final boolean moving;
     private final boolean rolling;
+    private final boolean expiring;
 
     public SimulationRun(long seed, RunOptions options, Trace trace) {
         this(seed, options, trace, (checkers, _) -> checkers);
@@ -107,6 +110,8 @@ public final class SimulationRun {
         this.streamed = swarm.streamed() || options.bug().needsStreams();
         this.indexed = swarm.indexed() || options.bug().needsIndexes();
         this.moving = swarm.moving() || options.bug().needsMoves();
+        this.expiring =
+                options.bug() == PlantedBug.NONE ? swarm.expiring() : options.bug().needsExpiry();
         boolean mustRoll = options.bug().needsRollOver();
         this.rolling = streamed && (swarm.rolling() || mustRoll);
         UsualConditions usual = conditions(options.bug(), swarm.usual(), swarm.backlogs());
@@ -156,7 +161,10 @@ public final class SimulationRun {
             return verdict();
         }
         large.ifPresent(all -> all.build(workload));
-        cluster.splitUpTo(indexed ? INDEXED_PARTITIONS_MAX : PARTITIONS_MAX);
+        cluster.splitUpTo(
+                indexed
+                        ? INDEXED_PARTITIONS_MAX
+                        : expiring ? EXPIRING_PARTITIONS_MAX : PARTITIONS_MAX);
         workload.start(options.clients());
         Optional<StreamReading> reader =
                 rolling ? Optional.of(workload.followStreams()) : Optional.empty();
@@ -170,6 +178,7 @@ public final class SimulationRun {
         nemesis.stop();
 
         checkers.progress().calm();
+        checkers.expiries().calm();
         simulation.runFor(ProgressChecker.RECOVERY_NANOS);
         checkers.guarantees().clocksRight();
         simulation.runFor(SERVING_NANOS);
@@ -215,6 +224,9 @@ public final class SimulationRun {
         if (swarm.transacted()) {
             workload.addTransactions();
         }
+        if (expiring) {
+            workload.addExpiry();
+        }
         if (moving) {
             workload.addOperator();
         }
@@ -253,6 +265,7 @@ public final class SimulationRun {
         }
         simulation.runUntil(
                 () -> PreparedItemsChecker.held(cluster, groups()).isEmpty(), ENDING_NANOS_MAX);
+        workload.expiring().ifPresent(ExpiringTable::awaitExpiries);
         readStreams(reader);
         PreparedItemsChecker.held(cluster, groups())
                 .ifPresent(held -> checkers.violations().add("prepared items", held));
@@ -333,6 +346,11 @@ public final class SimulationRun {
             summary.add(
                     "serialized %d requests, of which an order was sought"
                             .formatted(checkers.serializability().transactions()));
+        }
+        if (expiring) {
+            summary.add(
+                    "expiry     %d items deleted after their time"
+                            .formatted(checkers.expiries().expiredItems()));
         }
         if (streamed) {
             summary.add("streams    %d records read".formatted(checkers.streams().records()));

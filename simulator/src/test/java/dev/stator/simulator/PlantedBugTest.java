@@ -73,7 +73,8 @@ class PlantedBugTest {
     /**
      * Bugs are looked for side by side, so that no search begins a history beyond the last. Those
      * of snapshots are found by {@code SnapshotCopyTest}, that of backlogs by {@code
-     * BacklogCatchUpTest}, that of indexes by {@code LaggingIndexTest}.
+     * BacklogCatchUpTest}, those of time to live by {@link ExpiringItemsTest}, that of indexes by
+     * {@code LaggingIndexTest}.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
@@ -85,6 +86,9 @@ class PlantedBugTest {
                 "SNAPSHOT_AHEAD_OF_POSITION",
                 "RESUME_ANOTHER_SNAPSHOT",
                 "KEEP_ENTRY_WITHOUT_CONTENT",
+                "EXPIRE_RENEWED_ITEM",
+                "FORGET_FOUND_EXPIRIES",
+                "KEEP_OLD_EXPIRIES",
                 "SKIP_SWEEP"
             })
     void aPlantedBugIsCaught(PlantedBug bug) {

@@ -32,6 +32,8 @@ public final class Checkers implements ClusterObserver {
     private final ProgressChecker progress;
     private final IndexChecker indexes;
     private final StreamChecker streams;
+    private final ExpiryChecker expiries;
+    private final ExpiryOrderChecker expiryOrder;
     private final SerializabilityChecker serializability;
     private final CommittedVersions versions;
     private final Simulation simulation;
@@ -50,8 +52,12 @@ public final class Checkers implements ClusterObserver {
         this.prefix = new PrefixEvaluationChecker(violations);
         this.indexes = new IndexChecker(violations);
         this.streams = new StreamChecker(violations);
+        this.expiries = new ExpiryChecker(simulation, violations);
+        this.expiryOrder = new ExpiryOrderChecker(expiries);
         this.serializability = new SerializabilityChecker(violations);
-        this.log = new LogAgreementChecker(violations, List.of(versions, prefix, indexes, streams));
+        this.log =
+                new LogAgreementChecker(
+                        violations, List.of(versions, prefix, indexes, streams, expiries));
         this.serving = new ServingLeaderChecker(simulation, guarantees, violations);
         this.roles = new RoleChecker(simulation, violations);
         this.progress = new ProgressChecker(simulation, violations);
@@ -107,6 +113,14 @@ public final class Checkers implements ClusterObserver {
 
     public StreamChecker streams() {
         return streams;
+    }
+
+    public ExpiryChecker expiries() {
+        return expiries;
+    }
+
+    public ExpiryOrderChecker expiryOrder() {
+        return expiryOrder;
     }
 
     public SerializabilityChecker serializability() {
@@ -173,6 +187,7 @@ public final class Checkers implements ClusterObserver {
     @Override
     public void applied(SimulatedNode node, StoreBatch batch) {
         log.applied(node.id(), batch);
+        expiryOrder.applied(batch);
         for (StoreWrite row : batch.child().map(StoreBatch::writes).orElse(List.of())) {
             if (StoreKey.isPrepared(row.key())) {
                 simulation.happened(RareEvent.SPLIT_WITH_PREPARED);

@@ -23,6 +23,7 @@ import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
@@ -59,7 +60,6 @@ public final class SimulatedNode {
     }
 
     private static final Latency START = Latency.micros(1_000, 60_000);
-    private static final long WALL_START_MILLIS = 1_700_000_000_000L;
 
     /** The first bits of a stored item, and all where it has fewer. */
     private static final int BITS_FLIPPED_AMONG = 160;
@@ -81,10 +81,10 @@ public final class SimulatedNode {
     private final SplittableRandom random;
     private final SimulatedDisk disk = new SimulatedDisk();
     private final NodeClock clock;
+    private final WallClock wallClock;
     private final ForgottenGroups forgotten = new ForgottenGroups();
     private MemoryPartitionStore store = new MemoryPartitionStore();
     private NodeConditions conditions;
-    private long wallSkewMillis;
     private long downSinceNanos;
     private @Nullable NodeProcess process;
     private long starts;
@@ -112,6 +112,7 @@ public final class SimulatedNode {
         this.random = cluster.simulation().split();
         this.conditions = cluster.setup().usual().machines();
         this.clock = new NodeClock(cluster.simulation(), random.nextLong() >> 8);
+        this.wallClock = new WallClock(cluster.simulation());
     }
 
     public NodeId id() {
@@ -184,12 +185,12 @@ public final class SimulatedNode {
         conditions = changed;
     }
 
-    public void setWallSkewMillis(long skew) {
-        wallSkewMillis = skew;
+    public WallClock wallClock() {
+        return wallClock;
     }
 
     long wallClockMillis() {
-        return WALL_START_MILLIS + simulation().nowNanos() / NANOS_PER_MILLI + wallSkewMillis;
+        return wallClock.millis();
     }
 
     /** Whether no process has run here for so long. */

@@ -21,6 +21,12 @@ public enum RareEvent {
     // Streams
     SHARD_FOLLOWED("a reader of a stream goes on with the shard that follows the one it has read"),
 
+    // Time to live
+    ITEM_EXPIRED("an item is deleted since its time has passed"),
+    EXPIRED_ITEM_RENEWED("an item whose time has passed is renewed before it is deleted"),
+    EXPIRY_DISABLED("time to live is disabled for a table that is in use"),
+    EXPIRY_TOLD("a stream tells of an item that has expired"),
+
     // Disks
     SYNC_FAILED("a sync fails, and the node stops"),
     WRITE_FAILED("a write fails, and the node stops"),

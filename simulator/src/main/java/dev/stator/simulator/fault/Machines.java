@@ -247,7 +247,7 @@ final class Machines {
             long skew = random.nextLong(-5_000, 5_000);
             simulation.note("the wall clock of " + node.name() + " is off by " + skew + " ms");
             simulation.happened(RareEvent.WALL_CLOCK_JUMPED);
-            node.setWallSkewMillis(skew);
+            node.wallClock().setSkewMillis(skew);
         }
     }
 

@@ -31,6 +31,7 @@ import java.util.SplittableRandom;
  *     write
  * @param specialized whether each node has one role only
  * @param backlogs whether members that lag catch up from files
+ * @param expiring whether there is a table whose items expire
  */
 public record Swarm(
         List<Fault> lots,
@@ -45,7 +46,8 @@ public record Swarm(
         boolean rolling,
         boolean specialized,
         UsualConditions usual,
-        boolean backlogs) {
+        boolean backlogs,
+        boolean expiring) {
     private static final long MILLIS = 1_000_000;
     private static final int WEIGHT_MAX = 4;
 
@@ -66,6 +68,7 @@ public record Swarm(
     private static final int MANY_SNAPSHOTS_ONE_IN = 6;
     private static final int SPLITTING_ONE_IN = 3;
     private static final int BACKLOGS_ONE_IN = 3;
+    private static final int EXPIRING_ONE_IN = 4;
     private static final int SPLIT_WINDOWS = 4;
     private static final int SPLIT_WINDOW_MILLIS = 300;
     private static final int SMALL_LIMITS_ONE_IN = 3;
@@ -183,7 +186,8 @@ public record Swarm(
                 rolling,
                 specialized,
                 varied(usual, random),
-                random.nextInt(BACKLOGS_ONE_IN) == 0);
+                random.nextInt(BACKLOGS_ONE_IN) == 0,
+                random.nextInt(EXPIRING_ONE_IN) == 0);
     }
 
     /**
@@ -209,7 +213,8 @@ public record Swarm(
                 rolling,
                 false,
                 usual,
-                backlogs);
+                backlogs,
+                false);
     }
 
     private static UsualConditions varied(UsualConditions usual, SplittableRandom random) {

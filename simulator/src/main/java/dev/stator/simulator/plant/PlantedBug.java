@@ -51,7 +51,11 @@ public enum PlantedBug {
     SERVE_FROM_BOTH_HALVES(
             "a parent goes on serving consistent reads of keys that it has split off"),
     SKIP_RECORDS_AT_SPLIT("the first records after a split are in no shard that is read for them"),
-    REPEAT_RECORDS_AT_SPLIT("the last records before a split are in the shards after it, too");
+    REPEAT_RECORDS_AT_SPLIT("the last records before a split are in the shards after it, too"),
+    EXPIRE_RENEWED_ITEM("an item that was found to have expired is deleted though it was renewed"),
+    FORGET_FOUND_EXPIRIES("items that are older than the table's time to live never expire"),
+    KEEP_OLD_EXPIRIES(
+            "a write that moves an item's time leaves the old one in the order of expiry");
 
     private static final int LEASES_TRUSTED = 4;
     private static final long FOR_EVER_NANOS = 3_600_000_000_000L;
@@ -101,6 +105,13 @@ public enum PlantedBug {
         return this == SKIP_SWEEP;
     }
 
+    /** Whether the mistake shows only where items expire. */
+    public boolean needsExpiry() {
+        return this == EXPIRE_RENEWED_ITEM
+                || this == FORGET_FOUND_EXPIRIES
+                || this == KEEP_OLD_EXPIRIES;
+    }
+
     /** Whether the mistake shows only where snapshots are sent while clients write. */
     public boolean needsSnapshots() {
         return this == SNAPSHOT_AHEAD_OF_POSITION || this == RESUME_ANOTHER_SNAPSHOT;
@@ -142,6 +153,9 @@ public enum PlantedBug {
             case SERVE_FROM_BOTH_HALVES -> new WrongSplits.ServesFromBoth();
             case SKIP_RECORDS_AT_SPLIT -> new WrongSplits.SkipsRecords();
             case REPEAT_RECORDS_AT_SPLIT -> new WrongSplits.RepeatsRecords();
+            case EXPIRE_RENEWED_ITEM -> new WrongExpiries.DeletesRenewed(gate);
+            case FORGET_FOUND_EXPIRIES -> new WrongExpiries.ForgetsFound();
+            case KEEP_OLD_EXPIRIES -> new WrongExpiries.KeepsOldTimes();
             default -> ShardPlant.NOTHING;
         };
     }

@@ -217,6 +217,7 @@ public final class StreamReading {
         SequencedSet<ItemKey> items = new TreeSet<>(workload.keys().allUsed());
         items.addAll(workload.flooded());
         items.addAll(workload.transacted());
+        workload.expiring().ifPresent(table -> items.addAll(table.used()));
         for (ItemKey key : items) {
             if (streamed.contains(key.table())) {
                 workload.checkers().streams().atEnd(workload.tableOf(key).storeKey(key));
@@ -305,6 +306,8 @@ public final class StreamReading {
                             shard.table.storeKey(ItemForm.key(shard.table.name(), keys)),
                             images.oldImage(),
                             images.newImage());
+            Optional<Item> removed = images.oldImage().filter(_ -> images.newImage().isEmpty());
+            workload.checkers().expiries().told(shard.table.name(), removed, record.byService());
         }
         if (records.isEmpty()) {
             shard.emptyPages += finishing ? 1 : 0;

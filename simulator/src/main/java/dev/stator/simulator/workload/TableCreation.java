@@ -3,8 +3,11 @@ package dev.stator.simulator.workload;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.AttributeDefinition;
 import dev.stator.core.operations.api.CreateTableRequest;
+import dev.stator.core.operations.api.GlobalSecondaryIndex;
+import dev.stator.core.operations.api.IndexProjection;
 import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.KeyType;
+import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.ThroughputSettings;
@@ -12,6 +15,7 @@ import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.InitialPartitions;
+import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.StreamViewType;
@@ -58,6 +62,36 @@ final class TableCreation {
      */
     static ApiRequest request(String name, boolean sorted, boolean streamed) {
         return builder(name, sorted, streamed).billingMode(BillingMode.PAY_PER_REQUEST).build();
+    }
+
+    /** The table whose items are to expire. */
+    static ApiRequest expiring(boolean streamed) {
+        IndexProjection all =
+                new IndexProjection(Optional.of(ProjectionType.ALL), Optional.empty());
+        List<KeySchemaElement> byTime =
+                List.of(
+                        new KeySchemaElement(ItemForm.PARTITION_KEY, KeyType.HASH),
+                        new KeySchemaElement(ItemForm.COUNT, KeyType.RANGE));
+        List<KeySchemaElement> byValue =
+                List.of(new KeySchemaElement(ItemForm.VALUE, KeyType.HASH));
+        return builder(ExpiringTable.NAME, true, streamed)
+                .attributeDefinitions(
+                        List.of(
+                                new AttributeDefinition(ItemForm.PARTITION_KEY, ScalarType.S),
+                                new AttributeDefinition(ItemForm.SORT_KEY, ScalarType.S),
+                                new AttributeDefinition(ItemForm.VALUE, ScalarType.S),
+                                new AttributeDefinition(ItemForm.COUNT, ScalarType.N)))
+                .localSecondaryIndexes(
+                        List.of(new LocalSecondaryIndex(ExpiringTable.LOCAL_INDEX, byTime, all)))
+                .globalSecondaryIndexes(
+                        List.of(
+                                new GlobalSecondaryIndex(
+                                        ExpiringTable.GLOBAL_INDEX,
+                                        byValue,
+                                        all,
+                                        ThroughputSettings.NONE)))
+                .billingMode(BillingMode.PAY_PER_REQUEST)
+                .build();
     }
 
     /** Disables the stream of a table. */

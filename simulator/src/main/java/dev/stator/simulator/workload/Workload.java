@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -62,6 +63,7 @@ public final class Workload {
 
     private final Map<String, SimulatedTable> byName = new HashMap<>();
 
+    private Optional<ExpiringTable> expiring = Optional.empty();
     private long lastToken;
     private long lastNumber;
     private boolean running;
@@ -147,6 +149,16 @@ public final class Workload {
         create(IndexClient.TABLE, IndexClient.creation());
     }
 
+    /** Adds a table whose items expire, and its clients. */
+    public void addExpiry() {
+        expiring = Optional.of(new ExpiringTable(this));
+        create(ExpiringTable.NAME, TableCreation.expiring(streamed));
+    }
+
+    public Optional<ExpiringTable> expiring() {
+        return expiring;
+    }
+
     /** Walks all indexes, now that all is quiet. */
     public List<IndexClient> walkIndexes() {
         indexClients.forEach(IndexClient::walkAll);
@@ -215,6 +227,7 @@ public final class Workload {
     private static boolean isOwn(SimulatedTable table) {
         return table.name().equals(BulkClient.TABLE)
                 || table.name().equals(FloodClient.TABLE)
+                || table.name().equals(ExpiringTable.NAME)
                 || table.name().equals(Accounts.TABLE);
     }
 
@@ -231,6 +244,7 @@ public final class Workload {
         transactionClients.forEach(TransactionClient::start);
         indexClients.forEach(IndexClient::start);
         operators.forEach(OperatorClient::start);
+        expiring.ifPresent(table -> table.start(tableOf(ExpiringTable.NAME)));
         for (int node = 0; node < cluster.nodes().size(); node++) {
             if (node < FLOOD_CLIENTS_OF_LARGE || !cluster.setup().isLarge()) {
                 floodClients.add(new FloodClient(this, node));
@@ -253,6 +267,7 @@ public final class Workload {
                 && bulkClients.stream().noneMatch(BulkClient::isBusy)
                 && transactionClients.stream().noneMatch(TransactionClient::isBusy)
                 && indexClients.stream().noneMatch(IndexClient::isBusy)
+                && expiring.filter(ExpiringTable::isBusy).isEmpty()
                 && !tableClient.isBusy();
     }
 
@@ -324,9 +339,13 @@ public final class Workload {
     }
 
     SimulatedTable tableOf(ItemKey key) {
-        SimulatedTable table = byName.get(key.table());
+        return tableOf(key.table());
+    }
+
+    private SimulatedTable tableOf(String name) {
+        SimulatedTable table = byName.get(name);
         if (table == null) {
-            throw new IllegalArgumentException("not of this workload: " + key);
+            throw new IllegalArgumentException("not of this workload: " + name);
         }
         return table;
     }

@@ -1,0 +1,282 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.store.StoreValue;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.model.Item;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemImage;
+import dev.stator.model.history.ItemKey;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Checks the table whose items expire at the time in their count. An item is deleted only where a
+ * client has asked for it, or where time to live is enabled and some clock of the cluster has been
+ * past its time; so no renewal is lost. Once faults have ended, what has expired goes within a
+ * bound. The stream says of each delete who made it.
+ *
+ * <p>Each write gives its item a new token, and a client's delete names the token that it removes.
+ * The sets are never iterated.
+ */
+public final class ExpiryChecker implements CommittedWrites {
+    public static final String NAME = "time to live";
+
+    /** Items that expire later than this from now outlive the history. */
+    public static final long FAR_SECONDS = TimeUnit.HOURS.toSeconds(1);
+
+    private static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(5 * 365);
+
+    /** For a few rounds of deletes, each with its pause of three seconds at most. */
+    private static final long LATE_MILLIS_MAX = 15_000;
+
+    /** Where a clock went back and forth, an item may wait for the look of each minute. */
+    private static final long LATE_AFTER_JUMP_MILLIS_MAX = 80_000;
+
+    private final Simulation simulation;
+    private final Violations violations;
+    private final SequencedMap<ByteBuffer, Version> present = new LinkedHashMap<>();
+
+    /** Transactions hold these for as long as it takes to find that their coordinator is gone. */
+    private final Set<ItemKey> transacted = new HashSet<>();
+
+    // By the token of what is deleted:
+    private final Set<Long> askedFor = new HashSet<>();
+    private final Set<Long> acknowledged = new HashSet<>();
+    private final Set<Long> expired = new HashSet<>();
+    private final Set<Long> toldAsExpired = new HashSet<>();
+
+    private List<WallClock> clocks = List.of();
+    private String tableName = "";
+    private long tableId = -1;
+    private boolean mayBeEnabled;
+    private long enabledMillis = Long.MAX_VALUE;
+    private long recoveredMillis = Long.MAX_VALUE;
+    private long releasedMillis = Long.MAX_VALUE;
+
+    /**
+     * @param seconds when it expires; zero where it does not say
+     * @param sinceMillis when a replica first applied it
+     */
+    private record Version(ItemKey key, Item item, long token, long seconds, long sinceMillis) {}
+
+    ExpiryChecker(Simulation simulation, Violations violations) {
+        this.simulation = simulation;
+        this.violations = violations;
+    }
+
+    /**
+     * Before the first write to the table.
+     *
+     * @param all the clocks of all machines
+     */
+    public void watch(String name, long id, List<WallClock> all) {
+        tableName = name;
+        tableId = id;
+        clocks = List.copyOf(all);
+    }
+
+    private long nowMillis() {
+        return WallClock.trueMillis(simulation);
+    }
+
+    // ---- What clients do
+
+    /** A client is about to ask that items expire. */
+    public void enabling() {
+        mayBeEnabled = true;
+    }
+
+    /** The table says that its items expire. */
+    public void enabled() {
+        enabledMillis = Math.min(enabledMillis, nowMillis());
+    }
+
+    /** A client is about to ask that items expire no more. */
+    public void disabling() {
+        enabledMillis = Long.MAX_VALUE;
+    }
+
+    /** All partitions know that items expire no more, and no request for it is under way. */
+    public void disabled() {
+        mayBeEnabled = false;
+    }
+
+    /** A client is about to send a transaction about the item. */
+    public void transacting(ItemKey key) {
+        transacted.add(key);
+    }
+
+    /** A client is about to ask for the delete of the item that has this token. */
+    public void deleting(long token) {
+        askedFor.add(token);
+    }
+
+    /** It was told that its delete was done. */
+    public void deleted(long token) {
+        acknowledged.add(token);
+        checkOneAuthor(token);
+    }
+
+    // ---- The log
+
+    @Override
+    public void committed(StoreWrite write) {
+        ByteBuffer place = ByteBuffer.wrap(write.key());
+        if (place.getLong(0) != tableId) {
+            return;
+        }
+        if (write instanceof StoreWrite.Put(var _, StoreValue value)) {
+            Item item = StoredItem.parse(value).item();
+            ItemImage image = ItemForm.image(item);
+            Version version =
+                    new Version(
+                            ItemForm.key(tableName, item),
+                            item,
+                            image.token().orElseThrow(),
+                            image.count().orElse(0),
+                            nowMillis());
+            Version before = present.put(place, version);
+            if (before != null
+                    && mayBeEnabled
+                    && mayHaveExpired(before)
+                    && !mayHaveExpired(version)) {
+                simulation.happened(RareEvent.EXPIRED_ITEM_RENEWED);
+            }
+        } else {
+            Optional.ofNullable(present.remove(place)).ifPresent(this::removed);
+        }
+    }
+
+    private void removed(Version version) {
+        if (mayBeEnabled && mayHaveExpired(version)) {
+            expired.add(version.token());
+            if (!askedFor.contains(version.token())) {
+                simulation.happened(RareEvent.ITEM_EXPIRED);
+            }
+            checkInTime(version);
+        } else if (!askedFor.contains(version.token())) {
+            violations.add(
+                    NAME,
+                    "%s with the time %d is deleted at %d, where %s"
+                            .formatted(
+                                    version.key(),
+                                    version.seconds(),
+                                    nowMillis() / 1_000,
+                                    mayBeEnabled ? "it has not expired" : "items do not expire"));
+        }
+    }
+
+    private boolean mayHaveExpired(Version version) {
+        long latestMillis = clocks.stream().mapToLong(WallClock::latestMillis).max().orElse(0);
+        return isNear(version.seconds()) && version.seconds() < latestMillis / 1_000;
+    }
+
+    /** Whether an item with this time expires within the history. */
+    boolean isNear(long seconds) {
+        long nowSeconds = nowMillis() / 1_000;
+        return seconds > nowSeconds - AGE_SECONDS_MAX && seconds < nowSeconds + FAR_SECONDS;
+    }
+
+    // ---- Progress
+
+    /** Faults have stopped. */
+    public void calm() {
+        recoveredMillis =
+                nowMillis() + TimeUnit.NANOSECONDS.toMillis(ProgressChecker.RECOVERY_NANOS);
+    }
+
+    /** No transaction holds an item any more. */
+    public void released() {
+        releasedMillis = nowMillis();
+    }
+
+    /** Whether all items are gone that expire within the history; checks that none is overdue. */
+    public boolean areAllGone() {
+        List<Version> left =
+                present.values().stream().filter(version -> isNear(version.seconds())).toList();
+        left.forEach(this::checkInTime);
+        return left.isEmpty();
+    }
+
+    /** How long it may take until what is due is done. */
+    public long lateMillisMax() {
+        return clocks.stream().anyMatch(WallClock::hasJumped)
+                ? LATE_AFTER_JUMP_MILLIS_MAX
+                : LATE_MILLIS_MAX;
+    }
+
+    private void checkInTime(Version version) {
+        long freeMillis = transacted.contains(version.key()) ? releasedMillis : recoveredMillis;
+        long dueMillis =
+                Math.max(
+                        Math.max(freeMillis, enabledMillis),
+                        Math.max(version.sinceMillis(), (version.seconds() + 1) * 1_000));
+        long lateMillis = nowMillis() - dueMillis;
+        if (lateMillis > lateMillisMax()) {
+            violations.add(
+                    NAME,
+                    "%s with the time %d is still there %d ms after it was due"
+                            .formatted(version.key(), version.seconds(), lateMillis));
+        }
+    }
+
+    // ---- The stream, and what is read at rest
+
+    /**
+     * A record of the stream of any table.
+     *
+     * @param removed the item, where the record tells of its delete
+     */
+    public void told(String table, Optional<Item> removed, boolean byService) {
+        if (!table.equals(tableName) || removed.isEmpty()) {
+            if (byService) {
+                violations.add(NAME, "a record of " + table + " that is no expiry is told as one");
+            }
+            return;
+        }
+        long token = ItemForm.image(removed.get()).token().orElseThrow();
+        if (!(byService ? expired : askedFor).contains(token)) {
+            violations.add(
+                    NAME,
+                    "the delete of %s is told as that of %s"
+                            .formatted(removed.get(), byService ? "the service" : "a client"));
+        } else if (byService) {
+            toldAsExpired.add(token);
+            simulation.happened(RareEvent.EXPIRY_TOLD);
+            checkOneAuthor(token);
+        }
+    }
+
+    private void checkOneAuthor(long token) {
+        if (acknowledged.contains(token) && toldAsExpired.contains(token)) {
+            violations.add(NAME, "a client's delete of v" + token + " is told as an expiry");
+        }
+    }
+
+    /** Whether these are the items that the log has left, each once. */
+    public boolean areLeft(Collection<Item> items) {
+        Set<Item> read = new HashSet<>(items);
+        return items.size() == present.size()
+                && present.values().stream().allMatch(version -> read.contains(version.item()));
+    }
+
+    public int expiredItems() {
+        return expired.size();
+    }
+
+    /** All is quiet, and something does not come to be as it must. */
+    public void unsettled(String what) {
+        violations.add(NAME, what);
+    }
+}

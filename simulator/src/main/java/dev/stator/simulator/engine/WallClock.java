@@ -1,0 +1,39 @@
+package dev.stator.simulator.engine;
+
+/** The time of day on one machine, in milliseconds since 1970. It may jump either way. */
+public final class WallClock {
+    private static final long START_MILLIS = 1_700_000_000_000L;
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final Simulation simulation;
+    private long skewMillis;
+    private long latestBeforeJumpMillis;
+
+    public WallClock(Simulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** What a clock shows that is right. */
+    public static long trueMillis(Simulation simulation) {
+        return START_MILLIS + simulation.nowNanos() / NANOS_PER_MILLI;
+    }
+
+    public long millis() {
+        return trueMillis(simulation) + skewMillis;
+    }
+
+    /** From now on it is ahead by so much; behind, where that is negative. */
+    public void setSkewMillis(long skew) {
+        latestBeforeJumpMillis = latestMillis();
+        skewMillis = skew;
+    }
+
+    /** The latest time that it has ever shown. */
+    public long latestMillis() {
+        return Math.max(latestBeforeJumpMillis, millis());
+    }
+
+    public boolean hasJumped() {
+        return latestBeforeJumpMillis != 0;
+    }
+}

@@ -1,0 +1,35 @@
+package dev.stator.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.simulator.check.ExpiryChecker;
+import dev.stator.simulator.plant.PlantedBug;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Mistakes of time to live need no fault, and each is caught by the check that is there for it. */
+class ExpiringItemsTest {
+    private static final int SEEDS_MAX = 10;
+
+    /**
+     * @param firstSeed one that shows it, so that the search is short until histories change
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "EXPIRE_RENEWED_ITEM, 1, where it has not expired",
+        "FORGET_FOUND_EXPIRIES, 53, after it was due",
+        "KEEP_OLD_EXPIRIES, 53, still has"
+    })
+    void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String finding) {
+        RunOptions options = new RunOptions(0, 1, List.of(), 0, bug, Optional.empty());
+        Optional<Verdict> caught =
+                new SeedSweep(options, 1, true, verdict -> {})
+                        .run(firstSeed, firstSeed + SEEDS_MAX - 1, () -> true);
+        assertThat(caught).as("%s in %d seeds", bug, SEEDS_MAX).isPresent();
+        assertThat(caught.orElseThrow().violations().getFirst().toString())
+                .as("seed %d", caught.orElseThrow().seed())
+                .contains(ExpiryChecker.NAME, finding);
+    }
+}
