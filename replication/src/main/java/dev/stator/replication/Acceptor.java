@@ -422,9 +422,7 @@ final class Acceptor {
         long committedBefore = committedLsn;
         commitTo(Math.min(accept.committedLsn(), heldLsn));
         trimTo(accept.trimLsn());
-        // News of what is committed need no answer: the next one says so as well, and where no
-        // entry
-        // follows the leader asks, by a message that has nothing new.
+        // News of what is committed need no answer: who misses them asks for them.
         boolean onlyNews = accept.entries().isEmpty() && committedLsn > committedBefore;
         if (!onlyNews) {
             sendWhenDurable(from, accepted(heldLsn));
@@ -439,6 +437,13 @@ final class Acceptor {
                 committedLsn,
                 flushedLsn,
                 countedIn.equals(promised) ? leases.incarnation() : 0);
+    }
+
+    /** Tells the leader that is followed, if any, what is committed and flushed here. */
+    void confirmToLeader() {
+        if (leaderBallot.equals(promised) && !leaderBallot.equals(Ballot.NONE)) {
+            sendWhenDurable(leaderBallot.owner(), accepted(committedLsn));
+        }
     }
 
     private boolean holdsPrevious(GroupMessage.Accept accept) {

@@ -384,6 +384,10 @@ final class Leadership {
             if (follower.isNews(accepted)) {
                 follower.askedInVain = 0;
             }
+            if (accepted.lsn() < follower.matchLsn) { // It speaks by itself, and may miss news.
+                follower.sentCommittedLsn =
+                        Math.min(follower.sentCommittedLsn, accepted.committedLsn());
+            }
             follower.confirm(accepted.lsn());
             follower.flushedLsn = Math.max(follower.flushedLsn, accepted.flushedLsn());
             follower.lacksItems &= accepted.flushedLsn() == 0;
@@ -626,16 +630,18 @@ final class Leadership {
                 follower.sentCommittedLsn == acceptor.committedLsn()
                         && follower.sentTrimLsn == retention.trimLsn()
                         && !follower.heardTooLittle(nowNanos);
-        boolean knowsAll = told && follower.committedLsn == acceptor.committedLsn();
         boolean settled =
-                upToDate && counted && knowsAll && !follower.needsSnapshot && !follower.lacksItems;
-        if (settled && (!follower.storesItems || follower.flushedLsn >= acceptor.committedLsn())) {
+                upToDate && counted && told && !follower.needsSnapshot && !follower.lacksItems;
+        if (settled
+                && follower.committedLsn == acceptor.committedLsn()
+                && (!follower.storesItems || follower.flushedLsn >= acceptor.committedLsn())) {
             return ReplicationGroup.ASLEEP;
         }
         if (follower.exchangesAnew()) {
             follower.askedInVain = 0; // It counts on being told soon what it has missed.
         }
-        // A member says by itself what it has flushed; only if that was lost it has to be asked.
+        // A member says by itself what it has flushed, and that it misses news of a commit; only
+        // if that was lost it has to be asked.
         long patienceNanos =
                 (settled ? leases.timing().stallNanos() : leases.timing().retransmitNanos())
                         << Math.min(follower.askedInVain, PATIENCE_DOUBLED_MAX);

@@ -1,8 +1,8 @@
 package dev.stator.replication;
 
 /**
- * What a replica says again from time to time while it lacks its items, its log or its membership.
- * An idle leader has no other reason to attend to it.
+ * What a replica says again from time to time while it lacks its items, its log, its membership or
+ * the news of a commit. An idle leader has no other reason to attend to it.
  */
 final class Reminders {
     private final Acceptor acceptor;
@@ -14,6 +14,9 @@ final class Reminders {
     /** When a leader last sent something, or this replica asked; zero before that. */
     private long addressedNanos;
 
+    /** How often it has asked what is committed since a leader last sent something. */
+    private int askedInVain;
+
     Reminders(Acceptor acceptor, GroupPort port) {
         this.acceptor = acceptor;
         this.timing = acceptor.leases().timing();
@@ -23,6 +26,35 @@ final class Reminders {
     /** A leader has sent something. */
     void addressed(long nowNanos) {
         addressedNanos = nowNanos;
+        askedInVain = 0;
+    }
+
+    /**
+     * A follower that holds entries and hears no more of them says what it takes to be committed.
+     * It is not the leader who asks: that would be two more messages after each write to a group
+     * that is seldom written to. It waits twice as long each time, until the leader asks anyway.
+     *
+     * @return until it is to ask again
+     */
+    long askWhatIsCommitted(long nowNanos) {
+        if (acceptor.committedLsn() == acceptor.log().lastLsn()
+                || !acceptor.hearsLeader(nowNanos)) {
+            return ReplicationGroup.ASLEEP;
+        }
+        long waitedNanos = nowNanos - addressedNanos;
+        if (waitedNanos < timing.stallNanos() && waitedNanos >= patienceNanos()) {
+            acceptor.confirmToLeader();
+            while (waitedNanos >= patienceNanos()) {
+                askedInVain++;
+            }
+        }
+        return Math.max(waitedNanos, patienceNanos()) < timing.stallNanos()
+                ? patienceNanos() - waitedNanos
+                : ReplicationGroup.ASLEEP;
+    }
+
+    private long patienceNanos() {
+        return timing.retransmitNanos() << askedInVain;
     }
 
     /**

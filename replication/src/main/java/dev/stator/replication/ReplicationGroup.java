@@ -296,7 +296,7 @@ public final class ReplicationGroup {
         }
         acceptor.onFlushed(lsn);
         if (leadership == null) {
-            confirmToLeader();
+            acceptor.confirmToLeader();
         }
         checkLeadership();
     }
@@ -357,7 +357,7 @@ public final class ReplicationGroup {
      */
     public void onSnapshotInstalled(long lsn, Ballot ballot, Configuration configuration) {
         acceptor.installed(lsn, ballot, configuration);
-        confirmToLeader();
+        acceptor.confirmToLeader();
         checkLeadership();
     }
 
@@ -483,7 +483,7 @@ public final class ReplicationGroup {
             campaign = null;
             acceptor.startLog(start);
             port.logStarted();
-            confirmToLeader();
+            acceptor.confirmToLeader();
         }
     }
 
@@ -529,7 +529,7 @@ public final class ReplicationGroup {
                 new GroupMessage.InquiryAnswer(
                         acceptor.promised(), !askerLed && hearsLeader(nowNanos)));
         if (leadership == null) {
-            confirmToLeader();
+            acceptor.confirmToLeader();
         }
         tellRemoved(from);
     }
@@ -546,14 +546,6 @@ public final class ReplicationGroup {
                 && own.lsn() <= acceptor.committedLsn()
                 && !own.has(node)) {
             port.send(node, acceptor.removal());
-        }
-    }
-
-    /** Tells the leader that is followed, if any, what this member holds. */
-    private void confirmToLeader() {
-        Ballot ballot = acceptor.leaderBallot();
-        if (ballot.equals(acceptor.promised()) && !ballot.equals(Ballot.NONE)) {
-            acceptor.sendWhenDurable(ballot.owner(), acceptor.accepted(acceptor.committedLsn()));
         }
     }
 
@@ -727,7 +719,7 @@ public final class ReplicationGroup {
                 || acceptor.hearsLeader(nowNanos)
                 || !leases.hearsQuorum(configuration(), nowNanos)) {
             plan.forget();
-            return ASLEEP;
+            return reminders.askWhatIsCommitted(nowNanos);
         }
         plan.makeIfNone(members(), nowNanos);
         if (plan.leftNanos(nowNanos) > 0) {
