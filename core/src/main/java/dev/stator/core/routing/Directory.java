@@ -443,8 +443,10 @@ final class Directory {
                     .ifPresentOrElse(
                             route -> partitions.put(table, route),
                             () -> partitions.remove(table, spot));
-            PartitionRoute known = partitions.find(table, spot);
-            found(known == null ? answer.route() : Optional.of(known));
+            if (!waiters.isEmpty()) {
+                PartitionRoute known = partitions.find(table, spot);
+                found(known == null ? answer.route() : Optional.of(known));
+            }
         }
     }
 }

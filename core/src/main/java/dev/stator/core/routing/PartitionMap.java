@@ -73,6 +73,9 @@ final class PartitionMap {
      */
     void put(TableId table, PartitionRoute told) {
         Located known = leastRecentFirst.get(told.group());
+        if (known != null && known.route.equals(told)) {
+            return; // As after nearly every request.
+        }
         PartitionRoute route = known == null ? told : narrowed(told, known.route.range());
         if (known == null || known.route.ballotRound() < route.ballotRound()) {
             replace(table, route);

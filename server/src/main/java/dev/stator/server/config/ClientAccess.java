@@ -3,7 +3,6 @@ package dev.stator.server.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * How clients reach the server, and who they may be.
@@ -21,8 +20,7 @@ public record ClientAccess(
         Optional<TlsFiles> tls) {
     public static final String DEFAULT_REGION = "us-east-1";
 
-    /** Other texts would make no ARN. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9-]{1,40}");
+    private static final int REGION_LENGTH_MAX = 40;
 
     /** Any access key is accepted, for any region, over plain HTTP. */
     public static final ClientAccess OPEN =
@@ -39,6 +37,18 @@ public record ClientAccess(
 
     /** As ARNs name it to a client that has signed for a region. */
     public String regionFor(String signed) {
-        return region.isEmpty() && NAME.matcher(signed).matches() ? signed : regionName();
+        return region.isEmpty() && isRegion(signed) ? signed : regionName();
+    }
+
+    /** Other texts would make no ARN. Every request asks, so it is no regular expression. */
+    private static boolean isRegion(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            boolean isLetter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+            if (!isLetter && !(c >= '0' && c <= '9') && c != '-') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= REGION_LENGTH_MAX;
     }
 }
