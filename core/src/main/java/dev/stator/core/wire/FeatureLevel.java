@@ -59,6 +59,9 @@ public final class FeatureLevel {
     /** Nodes are told which groups have ended, and their WALs forget these. */
     public static final int GROUPS_END = 7;
 
+    /** Messages of several groups go to another process in one. */
+    public static final int BUNDLES = 8;
+
     /** Leaders tell MemDS of their splits. */
     public static final int SPLITS_ANNOUNCED = 7;
 
@@ -97,6 +100,9 @@ public final class FeatureLevel {
 
     /** The level that a node must know to read the message. */
     public static int of(Message message) {
+        if (message instanceof Message.Bundle) {
+            return BUNDLES;
+        }
         if (message instanceof Message.Replication(var _, GroupMessage.HandedOver _)) {
             return SUCCESSORS;
         }

@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Message
         permits Message.Replication,
+                Message.Bundle,
                 Message.BetweenNodes,
                 Message.PartitionCall,
                 Message.PartitionAnswer,
@@ -31,6 +33,7 @@ public sealed interface Message
     default boolean isFor(Address.Role role) {
         return switch (this) {
             case Replication _,
+                    Bundle _,
                     BetweenNodes _,
                     PartitionCall _,
                     HostReplica _,
@@ -102,6 +105,16 @@ public sealed interface Message
 
     /** Between the members of one group. */
     record Replication(GroupId group, GroupMessage message) implements Message {}
+
+    /**
+     * What groups of one shard say to the same shard of another node, in their order. It exists
+     * between the transports of two processes only: a shard is given the single messages.
+     */
+    record Bundle(List<Replication> messages) implements Message {
+        public Bundle {
+            messages = List.copyOf(messages);
+        }
+    }
 
     /** Between two storage nodes. */
     record BetweenNodes(NodeMessage message) implements Message {}

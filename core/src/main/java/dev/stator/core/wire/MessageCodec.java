@@ -47,6 +47,7 @@ public final class MessageCodec {
     private static final int INDEX = 13;
     private static final int MEMBERSHIP = 14;
     private static final int SPLIT = 15;
+    private static final int BUNDLE = 16;
 
     private static final EnumCode<Address.Role> ROLES =
             EnumCode.of(
@@ -114,10 +115,13 @@ public final class MessageCodec {
 
     private static void write(BinaryWriter writer, Message message) {
         switch (message) {
-            case Message.Replication(var group, var inner) -> {
+            case Message.Replication replication -> {
                 writer.writeByte(REPLICATION);
-                Fields.writeGroup(writer, group);
-                ReplicationCodec.write(writer, inner);
+                writeReplication(writer, replication);
+            }
+            case Message.Bundle(var messages) -> {
+                writer.writeByte(BUNDLE);
+                Fields.writeList(writer, messages, MessageCodec::writeReplication);
             }
             case Message.BetweenNodes(var inner) -> {
                 writer.writeByte(BETWEEN_NODES);
@@ -172,6 +176,16 @@ public final class MessageCodec {
         }
     }
 
+    private static void writeReplication(BinaryWriter writer, Message.Replication replication) {
+        Fields.writeGroup(writer, replication.group());
+        ReplicationCodec.write(writer, replication.message());
+    }
+
+    private static Message.Replication readReplication(BinaryReader reader) {
+        return new Message.Replication(
+                Fields.readGroup(reader), ReplicationCodec.readGroupMessage(reader));
+    }
+
     private static void start(BinaryWriter writer, int kind, long callId) {
         writer.writeByte(kind);
         writer.writeVarint(callId);
@@ -180,9 +194,9 @@ public final class MessageCodec {
     private static Message readMessage(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
-            case REPLICATION ->
-                    new Message.Replication(
-                            Fields.readGroup(reader), ReplicationCodec.readGroupMessage(reader));
+            case REPLICATION -> readReplication(reader);
+            case BUNDLE ->
+                    new Message.Bundle(Fields.readList(reader, 2, MessageCodec::readReplication));
             case BETWEEN_NODES ->
                     new Message.BetweenNodes(ReplicationCodec.readNodeMessage(reader));
             case PARTITION_CALL ->

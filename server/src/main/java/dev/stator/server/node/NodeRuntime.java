@@ -610,6 +610,13 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     @Override
+    public void sendAll(List<Envelope> envelopes) {
+        if (!ended.get()) {
+            transport.sendAll(envelopes);
+        }
+    }
+
+    @Override
     public RecordLog log() {
         return log;
     }

@@ -76,7 +76,7 @@ final class Outbox {
             return false;
         }
         GroupId group = order instanceof SendOrder.InGroup(GroupId of) ? of : null;
-        if (fitsFrame && (group == null || !groupsInLong.containsKey(group))) {
+        if (fitsFrame && (group == null || !holdsBack(group))) {
             shortAdded.incrementAndGet();
             shortMessages.add(content);
         } else {
@@ -86,6 +86,11 @@ final class Outbox {
             longMessages.add(new LongMessage(content, group, shortAdded.get()));
         }
         return true;
+    }
+
+    /** Whether a short message of the group would have to wait for a long one. */
+    boolean holdsBack(GroupId group) {
+        return groupsInLong.containsKey(group);
     }
 
     private static boolean reserve(AtomicLong queued, int length, int max) {

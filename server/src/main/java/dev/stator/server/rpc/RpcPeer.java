@@ -1,6 +1,7 @@
 package dev.stator.server.rpc;
 
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.rpc.Frames.Frame;
 import io.netty.bootstrap.Bootstrap;
@@ -115,11 +116,11 @@ final class RpcPeer {
     }
 
     /**
-     * From any thread.
+     * From any thread. The message leaves after the next {@link #wakeUp}, or before.
      *
-     * @return false where the message is certainly not going to arrive
+     * @return false where it is certainly not going to arrive
      */
-    boolean send(byte[] content, SendOrder order) {
+    boolean add(byte[] content, SendOrder order) {
         if (open == null) {
             dropped.incrementAndGet();
             connect();
@@ -137,8 +138,12 @@ final class RpcPeer {
             dropped.incrementAndGet();
             return false;
         }
-        wakeUp();
         return true;
+    }
+
+    /** See {@link Outbox#holdsBack}. */
+    boolean holdsBack(GroupId group) {
+        return outbox.holdsBack(group);
     }
 
     /** The feature level that the other node offers; the first while it cannot be reached. */
@@ -172,8 +177,9 @@ final class RpcPeer {
         return outbox.queuedBytes();
     }
 
-    private void wakeUp() {
-        if (!draining.get() && draining.compareAndSet(false, true)) {
+    /** What was added is to leave. From any thread. */
+    void wakeUp() {
+        if (outbox.queuedBytes() > 0 && !draining.get() && draining.compareAndSet(false, true)) {
             loop.execute(this::drain);
         }
     }

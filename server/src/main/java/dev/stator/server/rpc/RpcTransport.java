@@ -11,6 +11,7 @@ import dev.stator.server.transport.Transport;
 import dev.stator.storage.identity.RunHistory;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages to the nodes of other processes over TCP, and to those of this process directly.
@@ -161,16 +163,57 @@ public final class RpcTransport implements Transport, AutoCloseable {
 
     @Override
     public void send(Envelope envelope) {
-        NodeId to = envelope.to().node();
-        if (to.equals(self)) {
+        if (envelope.to().node().equals(self)) {
             local.accept(envelope);
             return;
         }
-        RpcPeer known = peers.get(to);
-        RpcPeer peer = known != null ? known : former.get(to);
-        if (peer != null && peer.isBelow(FeatureLevel.of(envelope.message()))) {
+        RpcPeer peer = peerOrLose(envelope);
+        if (peer != null) {
+            add(peer, envelope);
+            peer.wakeUp();
+        }
+    }
+
+    @Override
+    public void sendAll(List<Envelope> envelopes) {
+        Map<RpcPeer, Bundling> leaving = new LinkedHashMap<>();
+        List<Envelope> staying = new ArrayList<>();
+        for (Envelope envelope : envelopes) {
+            if (envelope.to().node().equals(self)) {
+                staying.add(envelope);
+                continue;
+            }
+            RpcPeer peer = peerOrLose(envelope);
+            if (peer != null) {
+                leaving.computeIfAbsent(peer, this::bundling).add(envelope);
+            }
+        }
+        leaving.values().forEach(Bundling::end);
+        leaving.keySet().forEach(RpcPeer::wakeUp);
+        staying.forEach(local);
+    }
+
+    private Bundling bundling(RpcPeer peer) {
+        boolean isAllowed = levels.inForce() >= FeatureLevel.BUNDLES;
+        return new Bundling(
+                group -> isAllowed && !peer.holdsBack(group), envelope -> add(peer, envelope));
+    }
+
+    /** Null where the message is for no node that is known; its loss has been told then. */
+    private @Nullable RpcPeer peerOrLose(Envelope envelope) {
+        RpcPeer known = peers.get(envelope.to().node());
+        RpcPeer peer = known != null ? known : former.get(envelope.to().node());
+        if (peer == null) {
+            losses.undelivered(envelope);
+        }
+        return peer;
+    }
+
+    private void add(RpcPeer peer, Envelope envelope) {
+        if (peer.isBelow(FeatureLevel.HIGHEST)
+                && peer.isBelow(FeatureLevel.of(envelope.message()))) {
             losses.notUnderstood(envelope);
-        } else if (peer == null || !peer.send(encode(envelope), orderOf(envelope))) {
+        } else if (!peer.add(encode(envelope), orderOf(envelope))) {
             losses.undelivered(envelope);
         }
     }

@@ -25,6 +25,9 @@ public interface RecordLog extends Closeable {
     /** May be called by any shard's thread; the records of one shard stay in order. */
     void append(int shard, GroupId group, ReplicaRecord record);
 
+    /** What was appended is to become durable; until this call it may wait for more. */
+    void write();
+
     @Override
     void close();
 }

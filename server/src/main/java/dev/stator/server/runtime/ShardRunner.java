@@ -20,6 +20,7 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.server.transport.Transport;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeVisitor;
@@ -29,6 +30,7 @@ import dev.stator.storage.store.StoreReader;
 import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,9 +54,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
             new PartitionResponse.Unavailable("too many messages wait for the node");
 
     /** What a shard shares with the rest of its node. */
-    public interface Node {
-        void send(Envelope envelope);
-
+    public interface Node extends Transport {
         RecordLog log();
 
         StoreLoop storeLoop();
@@ -98,6 +98,9 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     private volatile long snapshotBytes;
     private final StorageShard shard;
     private final SplitLimits splitLimits = SplitProperties.limits();
+
+    /** Of the present batch of tasks. Owned by the loop. */
+    private final List<Envelope> unsent = new ArrayList<>();
 
     /** Waits for others to lead; null where this shard is to stay. Owned by the loop. */
     private @Nullable Runnable handedOver;
@@ -165,7 +168,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
                 && node.featureLevel() < FeatureLevel.GROUPS_END) {
             return; // It comes again; the directory is to have the level before the WAL has this.
         }
-        Runnable task = () -> shard.onMessage(envelope, loop.nowNanos());
+        Runnable task = () -> take(envelope);
         if (envelope.message() instanceof Message.BetweenNodes) {
             loop.executeFirst(task);
         } else if (!loop.offer(task, wireBytes)
@@ -175,6 +178,17 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
                             envelope.to(),
                             envelope.from(),
                             new Message.PartitionAnswer(call.callId(), TOO_BUSY)));
+        }
+    }
+
+    private void take(Envelope envelope) {
+        if (envelope.message() instanceof Message.Bundle(var messages)) {
+            for (Message message : messages) {
+                shard.onMessage(
+                        new Envelope(envelope.from(), envelope.to(), message), loop.nowNanos());
+            }
+        } else {
+            shard.onMessage(envelope, loop.nowNanos());
         }
     }
 
@@ -212,6 +226,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     public void resignAll(Runnable then) {
         loop.execute(() -> {
             shard.resignAll(loop.nowNanos());
+            release();
             then.run();
         });
     }
@@ -242,9 +257,23 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public void afterBatch(long nowNanos) {
         shard.flush(nowNanos);
-        if (handedOver != null && shard.handOver(nowNanos)) {
-            handedOver.run();
+        Runnable done = handedOver != null && shard.handOver(nowNanos) ? handedOver : null;
+        release();
+        if (done != null) {
             handedOver = null;
+            done.run();
+        }
+    }
+
+    /**
+     * Records and messages of a batch leave together. A thread that is woken for the first one
+     * would take that alone, and each group would have a sync and a packet of its own.
+     */
+    private void release() {
+        node.log().write();
+        if (!unsent.isEmpty()) {
+            node.sendAll(unsent);
+            unsent.clear();
         }
     }
 
@@ -264,7 +293,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
 
     @Override
     public void send(Envelope envelope) {
-        node.send(envelope);
+        unsent.add(envelope);
     }
 
     @Override

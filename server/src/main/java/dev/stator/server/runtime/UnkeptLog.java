@@ -28,5 +28,8 @@ public final class UnkeptLog implements RecordLog {
     }
 
     @Override
+    public void write() {}
+
+    @Override
     public void close() {}
 }

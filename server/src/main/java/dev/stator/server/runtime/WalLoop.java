@@ -80,7 +80,13 @@ public final class WalLoop implements RecordLog {
     @Override
     public void append(int shard, GroupId group, ReplicaRecord record) {
         appends.add(new Append(shard, group, record));
-        parking.wake();
+    }
+
+    @Override
+    public void write() {
+        if (!appends.isEmpty()) {
+            parking.wake();
+        }
     }
 
     private void run() {

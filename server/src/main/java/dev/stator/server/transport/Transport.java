@@ -1,6 +1,7 @@
 package dev.stator.server.transport;
 
 import dev.stator.core.wire.Envelope;
+import java.util.List;
 
 /**
  * Carries messages between roles, whichever nodes they are on. A message may be lost; none is
@@ -8,4 +9,9 @@ import dev.stator.core.wire.Envelope;
  */
 public interface Transport {
     void send(Envelope envelope);
+
+    /** The same for several, for which a thread is woken once. The list is not kept. */
+    default void sendAll(List<Envelope> envelopes) {
+        envelopes.forEach(this::send);
+    }
 }

@@ -36,6 +36,7 @@ class RpcPeerTest {
                         });
         try {
             assertThat(peer.take(new byte[] {1}, new SendOrder.Any())).isTrue();
+            peer.wakeUp();
             assertThat(reported.await(30, TimeUnit.SECONDS)).isTrue();
             assertThat(peer.dropped()).isOne();
             assertThat(peer.queuedBytes()).isZero();

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
 import dev.stator.core.wire.PartitionResponse;
@@ -68,6 +69,7 @@ class RpcTransportTest {
     private final Queue<Envelope> undelivered = new ConcurrentLinkedQueue<>();
     private final AtomicInteger disconnections = new AtomicInteger();
     private final AtomicInteger forgotten = new AtomicInteger();
+    private final AnnouncedLevels levels = new AnnouncedLevels();
 
     @AfterEach
     void closeAll() throws Exception {
@@ -101,7 +103,7 @@ class RpcTransportTest {
     private RpcTransport transport(InetSocketAddress address, Liveness liveness, RunHistory runs) {
         RpcTransport transport =
                 new RpcTransport(
-                        new RpcTransport.Place(CLUSTER, ONE, runs),
+                        new RpcTransport.Place(CLUSTER, ONE, runs, levels, 1),
                         Map.of(TWO, List.of(address)),
                         io(liveness),
                         received::add,
@@ -179,6 +181,33 @@ class RpcTransportTest {
         assertThat(received).containsExactlyElementsOf(sent);
         assertThat(undelivered).isEmpty();
         assertThat(transport.queuedBytes()).isZero();
+    }
+
+    @Test
+    void messagesOfGroupsAreBundledFromTheirFeatureLevelOn() throws IOException {
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        connect(transport);
+        List<Envelope> sent = List.of(BundlingTest.accepted(1), BundlingTest.accepted(2));
+        transport.sendAll(sent);
+        await().until(() -> received.size() == sent.size());
+        assertThat(received).containsExactlyElementsOf(sent);
+
+        received.clear();
+        levels.raise(FeatureLevel.BUNDLES);
+        transport.sendAll(sent);
+        await().until(() -> !received.isEmpty());
+        assertThat(BundlingTest.singles(received.remove())).containsExactlyElementsOf(sent);
+    }
+
+    @Test
+    void noBundleOvertakesALongMessageOfOneOfItsGroups() throws IOException {
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        connect(transport);
+        levels.raise(FeatureLevel.BUNDLES);
+        Envelope last = BundlingTest.accepted(1);
+        transport.sendAll(List.of(BundlingTest.accept(1, 1 << 20), BundlingTest.accepted(2), last));
+        await().until(() -> received.stream().flatMap(BundlingTest::singles).count() == 3);
+        assertThat(received).last().isEqualTo(last);
     }
 
     @Test

@@ -17,6 +17,7 @@ import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
@@ -177,10 +178,10 @@ class ShardRunnerTest {
         assertThat(failure).isNotDone();
     }
 
-    /** Returns when the loop has run all that it was given before. */
+    /** Returns when the loop has run all that it was given before, and sent what follows. */
     private void settle() throws InterruptedException {
         CountDownLatch settled = new CountDownLatch(1);
-        loop.execute(settled::countDown);
+        runner.resignAll(settled::countDown);
         assertThat(settled.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
     }
 
@@ -320,6 +321,30 @@ class ShardRunnerTest {
         assertThat(refused).containsExactly(5L);
         assertThat(answered(PartitionResponse.NotHere.class))
                 .containsExactly(1L, 2L, 3L, 4L, 6L, 7L);
+    }
+
+    @Test
+    void theMessagesOfABundleAreTakenInTurnAndTheirAnswersLeaveTogether() throws Exception {
+        Address other = Address.storage(new NodeId(0, 2));
+        GroupMessage asked = new GroupMessage.Removed(Ballot.NONE, 1);
+        List<GroupId> groups = List.of(new GroupId(9), GROUP);
+        Message bundle =
+                new Message.Bundle(
+                        groups.stream().map(each -> new Message.Replication(each, asked)).toList());
+        CompletableFuture<Boolean> sentEarly = new CompletableFuture<>();
+        loop.execute(() -> {
+            runner.send(call(1));
+            sentEarly.complete(sent.contains(call(1)));
+        });
+        runner.deliver(new Envelope(other, Address.storage(SELF), bundle), 100);
+        settle();
+
+        assertThat(sentEarly).isCompletedWithValue(false);
+        assertThat(sent)
+                .contains(call(1))
+                .filteredOn(envelope -> envelope.to().equals(other))
+                .map(envelope -> envelope.message().addressee())
+                .containsExactlyElementsOf(groups);
     }
 
     private static Envelope call(long id) {

@@ -66,6 +66,11 @@ class WalLoopTest {
         default void wantsCheckpoint(GroupId group) {}
     }
 
+    private static void write(WalLoop loop, int shard, GroupId group, ReplicaRecord record) {
+        loop.append(shard, group, record);
+        loop.write();
+    }
+
     @Test
     void aLoopThatNeverRanClosesItsFiles() throws IOException {
         AtomicLong open = new AtomicLong();
@@ -152,7 +157,7 @@ class WalLoopTest {
         try (WalLoop loop = loop(listener)) {
             loop.start();
             for (int round = 0; round < rounds; round++) {
-                loop.append(round % SHARDS, groupOf(round % SHARDS), record(false, round * 7));
+                write(loop, round % SHARDS, groupOf(round % SHARDS), record(false, round * 7));
                 if (round % 3 == 0) {
                     assertThat(told.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
                 }
@@ -177,16 +182,16 @@ class WalLoopTest {
                 };
         try (WalLoop loop = loop(listener)) {
             loop.start();
-            loop.append(0, groupOf(0), record(false, 10));
+            write(loop, 0, groupOf(0), record(false, 10));
             assertThat(first.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
             disk.arm(SimulatedDisk.Fault.SYNC);
-            loop.append(0, groupOf(0), record(false, 10));
+            write(loop, 0, groupOf(0), record(false, 10));
             assertThat(failure.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasCauseInstanceOf(IOException.class)
                     .cause()
                     .isNotInstanceOf(WalFailedException.class);
-            loop.append(0, groupOf(0), record(false, 10));
+            write(loop, 0, groupOf(0), record(false, 10));
         }
         assertThat(said).hasValue(1);
     }
@@ -207,7 +212,7 @@ class WalLoopTest {
                 for (long pause = round % 64; pause > 0; pause--) {
                     Thread.onSpinWait(); // At another moment of its falling asleep each time.
                 }
-                loop.append(0, groupOf(0), record(true, 0));
+                write(loop, 0, groupOf(0), record(true, 0));
                 for (long spun = 0; synced.get() < round; spun++) {
                     if (spun % 1_000 == 999) {
                         assertThat(System.nanoTime()).as("round %d", round).isLessThan(deadline);
@@ -252,9 +257,9 @@ class WalLoopTest {
         Asking listener = new Asking(0);
         try (WalLoop loop = loop(listener)) {
             loop.start();
-            loop.append(1, groupOf(1), record(false, 0));
+            write(loop, 1, groupOf(1), record(false, 0));
             writeUntil(loop, listener.synced, () -> !listener.asked.isEmpty());
-            loop.append(1, groupOf(1), record(true, 0));
+            write(loop, 1, groupOf(1), record(true, 0));
             AtomicLong writesLeft = new AtomicLong(WRITES_AFTERWARDS);
             writeUntil(loop, listener.synced, () -> writesLeft.getAndDecrement() == 0);
         }
@@ -269,7 +274,7 @@ class WalLoopTest {
         Asking listener = new Asking(1L << 40);
         try (WalLoop loop = loop(listener)) {
             loop.start();
-            loop.append(1, groupOf(1), record(false, 0));
+            write(loop, 1, groupOf(1), record(false, 0));
             AtomicLong writesLeft = new AtomicLong(3 * WRITES_AFTERWARDS);
             writeUntil(loop, listener.synced, () -> writesLeft.getAndDecrement() == 0);
         }
@@ -284,7 +289,7 @@ class WalLoopTest {
         Notices listener = (_, records) -> synced.set(records);
         try (WalLoop loop = loop(listener)) {
             loop.start();
-            loop.append(0, groupOf(0), record(true, 400));
+            write(loop, 0, groupOf(0), record(true, 400));
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
             while (synced.get() == 0 || !damageToTheFirstRecordIsKnown()) {
                 assertThat(System.nanoTime()).isLessThan(deadline);
@@ -322,7 +327,7 @@ class WalLoopTest {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
         long written = synced.get();
         while (!condition.holds()) {
-            loop.append(0, groupOf(0), record(true, 1_000));
+            write(loop, 0, groupOf(0), record(true, 1_000));
             written++;
             while (synced.get() < written) {
                 assertThat(System.nanoTime()).isLessThan(deadline);

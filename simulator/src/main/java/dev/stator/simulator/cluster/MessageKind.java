@@ -19,6 +19,7 @@ public record MessageKind(Class<?> type) {
         all.addAll(of(NodeMessage.class));
         for (MessageKind kind : of(Message.class)) {
             if (kind.type() != Message.Replication.class
+                    && kind.type() != Message.Bundle.class // A transport's own affair.
                     && kind.type() != Message.BetweenNodes.class) {
                 all.add(kind);
             }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +71,7 @@ public final class RocksPartitionStore implements PartitionStore {
     private final ReadOptions reads = new ReadOptions();
     private final ReadOptions memoryReads =
             new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
-    private final ConcurrentSkipListMap<Long, StorePosition> positions =
-            new ConcurrentSkipListMap<>();
+    private final Map<Long, StorePosition> positions = new ConcurrentHashMap<>();
 
     private RocksPartitionStore(
             Path directory, RocksSettings settings, RocksDB db, List<ColumnFamilyHandle> families) {
