@@ -75,6 +75,25 @@ class RepairTest {
         assertWhole(0);
     }
 
+    /** As where two members answer, or one is asked twice. */
+    @Test
+    void answersToEarlierQuestionsDoNotCount() {
+        leader().loseFiles();
+        List<Envelope> answers = new ArrayList<>();
+
+        for (int i = 0; i < 100; i++) {
+            List.copyOf(answers).forEach(table::repeat);
+            if (!table.wire.isEmpty()
+                    && table.wire.getFirst().message() instanceof IndexMessage.LogTold) {
+                answers.add(table.wire.getFirst());
+            }
+            step();
+        }
+
+        assertThat(answers).hasSizeGreaterThan(1);
+        assertWhole(0);
+    }
+
     @Test
     void nobodyHasThemAndWhatHasNotChangedStaysInTheIndexThroughout() {
         var unchanged = table.indexed();

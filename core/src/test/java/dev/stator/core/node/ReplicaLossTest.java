@@ -18,15 +18,18 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
@@ -416,14 +419,21 @@ class ReplicaLossTest extends ShardFixture {
         assertThat(effects.logBegins).containsExactly(12L);
     }
 
-    /** A crash has taken it from the change log. */
+    /** A crash has taken them from the change log. */
     @Test
-    void changesThatTheStoreHasAreGivenToTheChangeLogAgain() {
-        shard.recover(GROUP, hosted());
+    void changesThatTheStoreHasAreGivenToTheChangeLogAgainForEveryGroup() {
+        var empty = new GroupRecord.Checkpoint(LED, 0, Ballot.NONE, List.of());
         GroupRecord entries = new GroupRecord.Appended(accept(0, 3, 0).entries());
-        shard.recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
-        shard.start(Map.of(GROUP.value(), applied(3)), 0);
-        assertThat(effects.keptInLog).extracting(LogEntry::lsn).containsExactly(2L, 3L);
+        for (GroupId group : List.of(GROUP, OTHER_GROUP)) {
+            var replica =
+                    new ReplicaDescriptor(
+                            group, group.value(), KeyRange.ALL, replica(A, B, C).members());
+            shard.recover(
+                    group, ReplicaRecordCodec.encode(new ReplicaRecord.Hosted(replica, empty)));
+            shard.recover(group, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
+        }
+        shard.start(Map.of(GROUP.value(), applied(3), OTHER_GROUP.value(), applied(4)), 0);
+        assertThat(effects.keptInLog).extracting(LogEntry::lsn).containsExactly(2L, 3L, 2L, 3L, 4L);
     }
 
     @Test

@@ -4,21 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.Message;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.ItemSize;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDefinition;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follows B, which has the whole log cut as soon as it is committed. */
 class UntakenLogTest extends ShardFixture {
@@ -29,6 +43,7 @@ class UntakenLogTest extends ShardFixture {
     private static final Command RECORD =
             new Command.RecordedChanges(DELETE, List.of(Optional.empty()));
 
+    private final List<LogEntry> proposed = new ArrayList<>();
     private long lastLsn;
     private long nowNanos;
 
@@ -71,6 +86,36 @@ class UntakenLogTest extends ShardFixture {
     private void pass(long nanos) {
         nowNanos += nanos;
         shard.onTick(nowNanos);
+    }
+
+    /** B confirms all that it is sent, and the store takes a batch. */
+    private void leadForATick() {
+        pass(StorageShard.TICK_NANOS);
+        shard.flush(nowNanos);
+        shard.onLogSynced(effects.records, nowNanos);
+        if (!effects.batches.isEmpty()) {
+            shard.onStoreApplied(GROUP, effects.batches.removeFirst().appliedLsn(), nowNanos);
+        }
+        List<Envelope> sent = List.copyOf(effects.sent);
+        effects.sent.clear();
+        sent.stream().filter(each -> each.to().node().equals(B)).forEach(this::confirm);
+    }
+
+    private void confirm(Envelope sent) {
+        if (sent.message() instanceof Message.Replication(var _, GroupMessage.Accept accept)) {
+            proposed.addAll(accept.entries());
+            long heldLsn = accept.previousLsn() + accept.entries().size();
+            answer(new GroupMessage.Accepted(accept.ballot(), heldLsn, 0, 0, 1), nowNanos);
+        } else if (sent.message() instanceof Message.BetweenNodes(NodeMessage.Heartbeat beat)) {
+            long sequence = beat.sequence();
+            var renewal =
+                    new NodeMessage.HeartbeatAnswer(1, 1, sequence, sequence, true, List.of());
+            fromB(new Message.BetweenNodes(renewal));
+        }
+    }
+
+    private void fromB(Message message) {
+        shard.onMessage(new Envelope(Address.storage(B), Address.storage(A), message), nowNanos);
     }
 
     private long baseLsn() {
@@ -141,6 +186,68 @@ class UntakenLogTest extends ShardFixture {
         pass(1);
 
         assertThat(baseLsn()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatFitsNeitherFilesNorMemoryIsCut(boolean filesAreGivenUp) {
+        Item item = Item.of(Map.of("pk", new AttributeValue.S("x".repeat(300_000))));
+        StoredItem stored = StoredItem.of(item, 1, ItemSize.of(item));
+        var put = new Command.Change.Put(PlacementKey.FIRST, stored);
+        effects.backlogHasRoom = filesAreGivenUp;
+        commitRecord();
+
+        for (long bytes = 0; bytes <= shard.limits().retainedBytes(); ) {
+            assertThat(baseLsn()).isEqualTo(2);
+            bytes += commit(new Command.Changes(List.of(put))).sizeBytes();
+        }
+        effects.backlog.clear();
+        effects.logFlushes.forEach(Runnable::run);
+        pass(1);
+
+        assertThat(baseLsn()).isGreaterThan(3);
+    }
+
+    @Test
+    void readersOfFilesTakeTurnsUntilAllAreServed() {
+        commitRecord();
+        pass(UntakenLog.HOLD_NANOS);
+        effects.logFlushes.removeFirst().run();
+        pass(1);
+        int readers = 2 * Backlogs.READS_MAX + 1;
+        for (int index = 1; index <= readers; index++) {
+            deliver(B, new IndexMessage.AskLog(index, GROUP, new TableId(index), 2, 100));
+        }
+
+        while (!effects.backlogReads.isEmpty()) {
+            assertThat(effects.backlogReads).hasSizeLessThanOrEqualTo(Backlogs.READS_MAX);
+            effects.backlogReads.removeFirst().run();
+            effects.logReads.removeFirst().accept(0);
+        }
+
+        assertThat(effects.sent)
+                .filteredOn(sent -> sent.message() instanceof IndexMessage.LogTold)
+                .hasSize(readers);
+    }
+
+    /** A node of the level before cannot apply that entry. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.RECORDS_IN_LOG - 1, FeatureLevel.RECORDS_IN_LOG})
+    void aLeaderEndsTheRowsOnlyAtTheLevelThatKnowsIt(int level) {
+        effects.featureLevel = level;
+        TableDescriptor table = SampleTables.indexed(SampleTables.active("t", 1, 1), 2, 1);
+        var define = new IndexMessage.DefineTable(1, GROUP, 1, TableDefinition.of(table.schema()));
+        lead();
+        nowNanos = TimeUnit.MINUTES.toNanos(1);
+
+        for (int tick = 0; tick < 100; tick++) {
+            fromB(define);
+            leadForATick();
+        }
+
+        byte[] end = CommandCodec.encode(new Command.RecordsInLog());
+        assertThat(proposed.stream().anyMatch(entry -> Arrays.equals(entry.payload(), end)))
+                .isEqualTo(level >= FeatureLevel.RECORDS_IN_LOG);
     }
 
     @Test

@@ -10,19 +10,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ItemChange;
+import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.Finish;
 import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.PartitionResponse.Got;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableSettings;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Items whose time to live has passed. */
@@ -110,6 +116,41 @@ class ExpiryTest {
         assertThat(exists("old2499")).isFalse();
         assertThat(exists("never")).isTrue();
         assertThat(exists("ancient")).isTrue();
+    }
+
+    @Test
+    void soDoLargeOnesOfWhichFewFillAPage() {
+        AttributeValue note = new AttributeValue.S("x".repeat(100_000));
+        for (int i = 0; i < 10; i++) {
+            AttributeValue pk = new AttributeValue.S("old" + i);
+            Item item = Item.of(Map.of("pk", pk, "v", Requests.number(nowSeconds()), "note", note));
+            leader.call(Requests.write("old" + i, new Change.Put(item), Optional.empty()));
+        }
+        enable(1);
+        run(5);
+        assertThat(table.changes()).filteredOn(ItemChange::expired).hasSize(10);
+    }
+
+    /** Null stands for an item without the attribute. */
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(longs = {-1, 0, 1, 3_000_000_000L, Long.MAX_VALUE})
+    void anItemThatWasFoundAndThenWrittenStaysUnlessItHasExpired(@Nullable Long seconds) {
+        enable(1);
+        leader.call(put("a", nowSeconds() + 2));
+        run(1);
+        nowNanos += TimeUnit.SECONDS.toNanos(3);
+        host.wallClockMillis += 3_000;
+        leader.partition.expireItems(nowNanos);
+        assertThat(host.scans).hasSize(1);
+
+        Item item = seconds == null ? keyItem("a") : Requests.item("a", seconds);
+        leader.send(Requests.write("a", new Change.Put(item), Optional.empty()));
+        host.completeReads();
+        run(5);
+
+        assertThat(exists("a")).isTrue();
+        assertThat(table.changes()).noneMatch(ItemChange::expired);
     }
 
     @Test

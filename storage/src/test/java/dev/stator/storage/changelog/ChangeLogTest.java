@@ -162,6 +162,23 @@ class ChangeLogTest {
     }
 
     @Test
+    void everyEntryIsKeptForTheWholeTimeWhateverSharesItsFile() throws IOException {
+        long keptMillis = SHORT.retentionMillis();
+        List<Long> given = new ArrayList<>();
+        for (long millis = 1; millis < 3 * keptMillis; millis++) {
+            give(GROUP, millis, NOW + millis);
+            given.add(millis);
+            if (millis % 7 == 0) {
+                log.flush();
+                log.tidy(NOW + millis, _ -> true);
+            }
+            long oldest = millis - keptMillis;
+            given.removeIf(lsn -> lsn <= oldest);
+            assertThat(lsns(GROUP)).containsAll(given).hasSizeLessThan(given.size() + 14);
+        }
+    }
+
+    @Test
     void anOldFileWhoseGroupsGoOnGoesWithoutAWrite() throws IOException {
         give(GROUP, 3, NOW);
         log.flush();

@@ -22,7 +22,7 @@ class PendingBatchesTest {
 
     private final PendingBatches pending = new PendingBatches();
 
-    /** Batches of groups that have keys of their own, with removals in between. */
+    /** Batches of groups that have keys of their own, with removals and splits in between. */
     private static List<StoreBatch> history(SplittableRandom random) {
         long[] lsns = new long[GROUPS];
         List<StoreBatch> history = new ArrayList<>();
@@ -47,9 +47,16 @@ class PendingBatchesTest {
                                 : new StoreWrite.Put(key, new byte[] {(byte) random.nextInt()}));
             }
             byte[] state = {(byte) random.nextInt()};
-            history.add(new StoreBatch(group, ++lsns[group], state, writes, deletes));
+            StoreBatch batch = new StoreBatch(group, ++lsns[group], state, writes, deletes);
+            history.add(random.nextInt(8) == 0 ? splitting(batch, GROUPS + left) : batch);
         }
         return history;
+    }
+
+    private static StoreBatch splitting(StoreBatch parent, int child) {
+        List<StoreWrite> rows = List.of(new StoreWrite.Put(key(child, 0), parent.state()));
+        return parent.splitting(
+                new StoreBatch(child, parent.appliedLsn(), parent.state(), rows, List.of()));
     }
 
     private static byte[] key(int group, int number) {
@@ -85,6 +92,7 @@ class PendingBatchesTest {
             int added = 0;
             for (StoreBatch batch : history(new SplittableRandom(seed))) {
                 one.write(List.of(batch));
+                one.write(batch.child().stream().toList());
                 pending.add(batch);
                 added++;
                 if (added % together == 0) {
