@@ -45,40 +45,22 @@ class SplitConditionsTest {
                     TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S))),
                     new TableSettings.Stream(true, StreamViewType.KEYS_ONLY, "label"),
                     null);
+    private static final List<Member> MEMBERS =
+            List.of(
+                    new Member(LeaderFixture.SELF, Member.Role.STORAGE),
+                    new Member(FIRST, Member.Role.STORAGE));
 
     private LeaderFixture parent = new LeaderFixture();
     private PlacementKey key = key("a");
     private Optional<TableView> view = Optional.empty();
     private Optional<String> underWay = Optional.empty();
 
-    private final class Group implements Splitter.Group {
-        @Override
-        public Optional<String> obstacle() {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> underWay() {
-            return underWay;
-        }
-
-        @Override
-        public List<Member> members() {
-            return List.of(
-                    new Member(LeaderFixture.SELF, Member.Role.STORAGE),
-                    new Member(FIRST, Member.Role.STORAGE));
-        }
-
-        @Override
-        public long nextLsn() {
-            return parent.log.size() + 1L;
-        }
-    }
-
     private Optional<SplitDecided> advance(GroupId child) {
         GroupId group = parent.partition.descriptor().group();
         var order = new SplitPartition(group, child, key, FIRST, view);
-        return parent.partition.splitter().advance(order, new Group(), 0);
+        return parent.partition
+                .splitter()
+                .advance(order, new SplittingGroup(parent, MEMBERS, underWay), 0);
     }
 
     private SplitDecided decide(GroupId child) {

@@ -54,37 +54,19 @@ class SplitterTest {
     private static final String UPPER = LOWER.equals("a") ? "b" : "a";
     private static final KeyRange SPLIT_OFF = new KeyRange(key(UPPER), KeyRange.ALL.to());
     private static final Moved MOVED = new Moved(CHILD, SPLIT_OFF);
+    private static final List<Member> MEMBERS =
+            List.of(new Member(LeaderFixture.SELF, Member.Role.STORAGE));
 
     private final LeaderFixture parent = new LeaderFixture();
     private Optional<String> underWay = Optional.empty();
-
-    private final class Group implements Splitter.Group {
-        @Override
-        public Optional<String> obstacle() {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> underWay() {
-            return underWay;
-        }
-
-        @Override
-        public List<Member> members() {
-            return List.of(new Member(LeaderFixture.SELF, Member.Role.STORAGE));
-        }
-
-        @Override
-        public long nextLsn() {
-            return parent.log.size() + 1L;
-        }
-    }
 
     private Optional<SplitDecided> advance(long nowNanos) {
         GroupId group = parent.partition.descriptor().group();
         var order =
                 new SplitPartition(group, CHILD, key(UPPER), LeaderFixture.SELF, Optional.empty());
-        return parent.partition.splitter().advance(order, new Group(), nowNanos);
+        return parent.partition
+                .splitter()
+                .advance(order, new SplittingGroup(parent, MEMBERS, underWay), nowNanos);
     }
 
     /** Applies the split that is proposed; returns the child, which leads. */

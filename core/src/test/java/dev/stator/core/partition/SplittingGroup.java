@@ -1,0 +1,23 @@
+package dev.stator.core.partition;
+
+import dev.stator.replication.Member;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The replication group of a leader that is told to split.
+ *
+ * @param underWay what the split has to wait for
+ */
+record SplittingGroup(LeaderFixture leader, List<Member> members, Optional<String> underWay)
+        implements Splitter.Group {
+    @Override
+    public Optional<String> obstacle() {
+        return Optional.empty();
+    }
+
+    @Override
+    public long nextLsn() {
+        return leader.log.size() + 1L;
+    }
+}
