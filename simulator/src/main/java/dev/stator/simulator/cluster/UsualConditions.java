@@ -3,6 +3,7 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
+import java.util.function.Consumer;
 
 /**
  * What holds while nothing is wrong.
@@ -50,29 +51,14 @@ public record UsualConditions(
 
     /** Every partition that has requests is hot, and one with a few items is large. */
     public UsualConditions withSplits(long windowNanos) {
-        return new UsualConditions(
-                machines,
-                network,
-                limits,
-                encoded,
-                sharesNews,
-                shardMillis,
-                FeatureLevel.HIGHEST,
-                new SplitLimits(2_000, 0, windowNanos),
-                backlogs);
+        return with(copy -> {
+            copy.snapshotLevel = FeatureLevel.HIGHEST;
+            copy.splits = new SplitLimits(2_000, 0, windowNanos);
+        });
     }
 
     public UsualConditions withoutSplits() {
-        return new UsualConditions(
-                machines,
-                network,
-                limits,
-                encoded,
-                sharesNews,
-                shardMillis,
-                snapshotLevel,
-                SplitLimits.DEFAULT,
-                backlogs);
+        return with(copy -> copy.splits = SplitLimits.DEFAULT);
     }
 
     public boolean areSplitsFrequent() {
@@ -80,44 +66,47 @@ public record UsualConditions(
     }
 
     public UsualConditions withShardMillis(long millis) {
-        return new UsualConditions(
-                machines,
-                network,
-                limits,
-                encoded,
-                sharesNews,
-                millis,
-                snapshotLevel,
-                splits,
-                backlogs);
+        return with(copy -> copy.shardMillis = millis);
     }
 
     /** Members that lag are left behind at once, and each row of a snapshot goes by itself. */
     public UsualConditions withManySnapshots() {
-        return new UsualConditions(
-                machines,
-                network,
-                keepingNothing(1),
-                encoded,
-                sharesNews,
-                shardMillis,
-                FeatureLevel.HIGHEST,
-                splits,
-                backlogs);
+        return with(copy -> {
+            copy.limits = keepingNothing(1);
+            copy.snapshotLevel = FeatureLevel.HIGHEST;
+        });
     }
 
     /** What members lack goes into files at once. */
     public UsualConditions withBacklogs() {
+        return with(copy -> {
+            copy.limits = keepingNothing(limits.snapshotChunkBytes());
+            copy.backlogs = true;
+        });
+    }
+
+    /** What may differ in a copy. */
+    private final class Copy {
+        private Limits limits = limits();
+        private long shardMillis = shardMillis();
+        private int snapshotLevel = snapshotLevel();
+        private SplitLimits splits = splits();
+        private boolean backlogs = backlogs();
+    }
+
+    private UsualConditions with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
         return new UsualConditions(
                 machines,
                 network,
-                keepingNothing(limits.snapshotChunkBytes()),
+                copy.limits,
                 encoded,
                 sharesNews,
-                shardMillis,
-                snapshotLevel,
-                splits,
-                true);
+                copy.shardMillis,
+                copy.snapshotLevel,
+                copy.splits,
+                copy.backlogs);
     }
 
     private Limits keepingNothing(int snapshotChunkBytes) {
