@@ -67,11 +67,11 @@ final class HandOver {
     }
 
     void leadershipChanged(HostedReplica replica, boolean leads) {
-        if (leads) {
-            beginning.add(replica);
-        } else {
+        if (!leads) {
             beginning.remove(replica);
             shard.port().serves(replica.id(), false);
+        } else if (!replica.partition().serves()) { // Else only its members have changed.
+            beginning.add(replica);
         }
     }
 

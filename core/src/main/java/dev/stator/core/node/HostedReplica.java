@@ -520,7 +520,7 @@ final class HostedReplica
             freshness.committed(entry.lsn(), entry.ballot());
             shard.port().applyToStore(batch);
             hasLogged |= batch.logged().isPresent();
-            shard.snapshots().pace().onTraffic(shard.nowNanos());
+            shard.snapshots().pace().onCommitted(id(), entry.lsn(), shard.nowNanos());
             Urgency urgency = partition.urgency();
             if (urgency != null) {
                 hastenStore(urgency);
@@ -597,6 +597,7 @@ final class HostedReplica
         }
         OptionalLong lsn = group.propose(command);
         if (lsn.isPresent()) {
+            shard.snapshots().pace().onProposed(id(), lsn.getAsLong(), shard.nowNanos());
             flushLater();
         }
         return lsn;

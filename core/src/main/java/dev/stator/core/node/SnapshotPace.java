@@ -1,10 +1,12 @@
 package dev.stator.core.node;
 
+import dev.stator.replication.GroupId;
+
 /**
  * How fast a shard sends and takes the rows of snapshots, all of them together: as fast as it can
  * while it has next to nothing else to do, else at a fixed rate, so that clients come first. A
  * shard without clients keeps to that rate too while one of its senders is busy: else it would take
- * the rate of each of them.
+ * the rate of each of them. What a shard with clients sends keeps to its {@link SendingRate} too.
  */
 final class SnapshotPace {
     static final long BYTES_PER_SECOND = 8L << 20;
@@ -16,17 +18,30 @@ final class SnapshotPace {
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
+    private final SendingRate sending;
     private long countedFromNanos;
     private int events;
     private long busyUntilNanos;
     private long senderBusyUntilNanos;
     private long nextAtNanos;
+    private long nextSentAtNanos;
 
     SnapshotPace(long nowNanos) {
         countedFromNanos = nowNanos;
         busyUntilNanos = nowNanos;
         senderBusyUntilNanos = nowNanos;
         nextAtNanos = nowNanos;
+        nextSentAtNanos = nowNanos;
+        sending = new SendingRate(nowNanos);
+    }
+
+    void onProposed(GroupId group, long lsn, long nowNanos) {
+        sending.onProposed(group, lsn, nowNanos);
+    }
+
+    void onCommitted(GroupId group, long lsn, long nowNanos) {
+        onTraffic(nowNanos);
+        sending.onCommitted(group, lsn, nowNanos);
     }
 
     /** The shard has worked for a client. */
@@ -50,11 +65,27 @@ final class SnapshotPace {
 
     void spend(long bytes, long nowNanos) {
         if (isPaced(nowNanos)) {
-            // A tick comes late, and that is not to add to the pause.
-            long earliest = nowNanos - StorageShard.TICK_NANOS;
-            long from = nextAtNanos - earliest > 0 ? nextAtNanos : earliest;
-            nextAtNanos = from + bytes * SECOND_NANOS / BYTES_PER_SECOND;
+            nextAtNanos = after(nextAtNanos, bytes * SECOND_NANOS / BYTES_PER_SECOND, nowNanos);
         }
+    }
+
+    boolean allowsSending(long nowNanos) {
+        return allows(nowNanos) && (!isBusy(nowNanos) || nowNanos - nextSentAtNanos >= 0);
+    }
+
+    void spendOnSending(long bytes, long nowNanos) {
+        spend(bytes, nowNanos);
+        if (isBusy(nowNanos)) {
+            sending.onRowsSent(nowNanos);
+            long pauseNanos = bytes * SECOND_NANOS / sending.bytesPerSecond(nowNanos);
+            nextSentAtNanos = after(nextSentAtNanos, pauseNanos, nowNanos);
+        }
+    }
+
+    private static long after(long dueNanos, long pauseNanos, long nowNanos) {
+        // A tick comes late, and that is not to add to the pause.
+        long earliest = nowNanos - StorageShard.TICK_NANOS;
+        return (dueNanos - earliest > 0 ? dueNanos : earliest) + pauseNanos;
     }
 
     /**

@@ -120,7 +120,7 @@ final class SnapshotTransfer {
                 end();
             } else if (from.hasChanges()) {
                 send(from.readChanges());
-            } else if (!hasSpans || shard.snapshots().pace().allows(shard.nowNanos())) {
+            } else if (!hasSpans || shard.snapshots().pace().allowsSending(shard.nowNanos())) {
                 from.readRows(rowBytes(), piece -> onRows(from, piece), this::end);
             } else {
                 return;
@@ -140,7 +140,8 @@ final class SnapshotTransfer {
                 && shard.port().featureLevel() >= FeatureLevel.SHARED_PACE) {
             send(new SnapshotMessage.SenderBusy(replica.id(), id));
         }
-        shard.snapshots().pace().spend(StoreWrite.sizeBytes(piece.writes()), shard.nowNanos());
+        long bytes = StoreWrite.sizeBytes(piece.writes());
+        shard.snapshots().pace().spendOnSending(bytes, shard.nowNanos());
         allRead = piece.isLast();
         Optional<LogEntry> end = replica.partition().endOfChanges();
         if (allRead && end.isPresent()) {

@@ -92,6 +92,7 @@ final class ShardEffects implements ShardPort {
 
     final List<ScriptedFile> files = new ArrayList<>();
     final List<Envelope> sent = new ArrayList<>();
+    final List<Boolean> served = new ArrayList<>();
     final List<StoreBatch> batches = new ArrayList<>();
     final List<Runnable> flushes = new ArrayList<>();
     final List<Runnable> logFlushes = new ArrayList<>();
@@ -233,6 +234,11 @@ final class ShardEffects implements ShardPort {
     @Override
     public long wallClockMillis() {
         return 0;
+    }
+
+    @Override
+    public void serves(GroupId group, boolean serves) {
+        served.add(serves);
     }
 
     @Override

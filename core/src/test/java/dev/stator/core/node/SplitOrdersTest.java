@@ -5,16 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.Message;
-import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
-import dev.stator.model.AttributeValue;
-import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
@@ -23,64 +19,17 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSchema;
-import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
-import dev.stator.replication.NodeId;
-import dev.stator.replication.NodeMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the leader of a partition waits for before it proposes a split. */
-class SplitOrdersTest extends ShardFixture {
-    private Ballot led = Ballot.NONE;
-
-    /** Nothing is under way, and the clock stands still from then on. */
-    @BeforeEach
-    void serve() {
-        effects.featureLevel = FeatureLevel.HIGHEST;
-        shard.start(Map.of(), 0);
-        shard.host(replica(A, B, C));
-        shard.onTick(0);
-        var answer = new NodeMessage.HeartbeatAnswer(1, 1, 1, 1, true, List.of());
-        deliver(B, new Message.BetweenNodes(answer));
-        led = lead();
-        holdAll(B, C);
-    }
-
-    private long lastLsn() {
-        return shard.status(0).getFirst().lastLsn();
-    }
-
-    /** The disk, the store and these members have all that is proposed. */
-    private void holdAll(NodeId... members) {
-        shard.flush(0);
-        shard.onLogSynced(effects.records, 0);
-        long lsn = lastLsn();
-        for (NodeId member : members) {
-            var accepted = new GroupMessage.Accepted(led, lsn, lsn, lsn, 1);
-            deliver(member, new Message.Replication(GROUP, accepted));
-        }
-        shard.onStoreApplied(GROUP, lsn, 0);
-        shard.flush(0);
-    }
-
-    private void put() {
-        var name = new AttributeValue.S("a");
-        var change = new PartitionRequest.Change.Put(Item.of(Map.of("pk", name, "color", name)));
-        var write =
-                new PartitionRequest.Write(
-                        PlacementKey.of(name), change, Optional.empty(), false, false, false);
-        deliver(B, new Message.PartitionCall(1, GROUP, write));
-        effects.reads.getLast().accept(null);
-    }
-
+class SplitOrdersTest extends ServingFixture {
     private void orderSplit() {
         PlacementKey key = KeyRange.segment(1, 2).from();
         deliver(B, new SplitPartition(GROUP, new GroupId(23), key, A, Optional.empty()));
