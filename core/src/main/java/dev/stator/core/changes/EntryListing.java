@@ -13,8 +13,11 @@ import java.util.function.Consumer;
 
 /** Tells a partition of a table that repairs an index which entries a partition of that has. */
 public final class EntryListing {
+    /** The item of each entry may have to be read, while change records wait. */
+    private static final int ENTRIES_MAX = 200;
+
     private static final PartitionRequest.PageBounds BOUNDS =
-            new PartitionRequest.PageBounds(FeedPage.COUNT, FeedHost.PAGE_BYTES);
+            new PartitionRequest.PageBounds(ENTRIES_MAX, FeedHost.PAGE_BYTES);
 
     private EntryListing() {}
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects a page of what a feed reads. Used by one thread at a time. */
 abstract class FeedPage implements Collector {
     /** A page ends with the record or item that reaches so many, or {@link FeedHost#PAGE_BYTES}. */
-    static final int COUNT = 1_000;
+    private static final int COUNT = 1_000;
 
     private long bytes;
     private int count;
