@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterAll;
@@ -21,21 +23,29 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.CreateGlobalSecondaryIndexAction;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
+import software.amazon.awssdk.services.dynamodb.model.KeyType;
+import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
+import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
 
 /**
- * A cluster of the first release is upgraded node by node under load, goes back while its feature
- * level is held, and is upgraded for good. On the way its nodes change to TLS between each other:
- * first they take it, then they require it. The archive holds the classes of the first release
- * (b09be5c); its libraries are those of this version.
+ * A cluster of the first release, with a global index, is upgraded node by node under load, goes
+ * back while its feature level is held, and is upgraded for good. On the way its nodes change to
+ * TLS between each other: first they take it, then they require it. The archive holds the classes
+ * of the first release (b09be5c); its libraries are those of this version.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeTest {
     private static final KeyedTable TABLE = new KeyedTable("upgrades", "p");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int WRITES = 5;
+    private static final String INDEX = "by-key";
     private static final String TLS = "rpcTls: {certificates: certificates}";
     private static final String TLS_OR_PLAIN =
             "rpcTls: {certificates: certificates, required: false}";
@@ -83,6 +93,41 @@ class UpgradeTest {
                                         .streamViewType(StreamViewType.KEYS_ONLY)));
     }
 
+    private static void addIndex(DynamoDbClient client) {
+        CreateGlobalSecondaryIndexAction index =
+                CreateGlobalSecondaryIndexAction.builder()
+                        .indexName(INDEX)
+                        .keySchema(
+                                KeySchemaElement.builder()
+                                        .attributeName(TABLE.key())
+                                        .keyType(KeyType.HASH)
+                                        .build())
+                        .projection(keys -> keys.projectionType(ProjectionType.KEYS_ONLY))
+                        .build();
+        AttributeDefinition key =
+                AttributeDefinition.builder()
+                        .attributeName(TABLE.key())
+                        .attributeType(ScalarAttributeType.S)
+                        .build();
+        client.updateTable(update ->
+                update.tableName(TABLE.name())
+                        .attributeDefinitions(key)
+                        .globalSecondaryIndexUpdates(
+                                GlobalSecondaryIndexUpdate.builder().create(index).build()));
+        await().atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(SdkException.class)
+                .until(() -> !indexedKeys(client).isEmpty());
+    }
+
+    private static Set<String> indexedKeys(DynamoDbClient client) {
+        return client
+                .scanPaginator(scan -> scan.tableName(TABLE.name()).indexName(INDEX))
+                .items()
+                .stream()
+                .map(entry -> entry.get(TABLE.key()).s())
+                .collect(Collectors.toSet());
+    }
+
     /** Whether a client of TLS that has no certificate is disconnected without a byte. */
     private boolean isSilent(String name) throws Exception {
         SSLEngine client = SSLContext.getDefault().createSSLEngine();
@@ -106,6 +151,7 @@ class UpgradeTest {
         Writers writers = new Writers(TABLE, cluster, 1);
         try (DynamoDbClient client = cluster.client("gamma")) {
             writers.awaitMore(WRITES, ThreeProcesses.NAMES);
+            addIndex(client);
             replaceEach(
                     writers, name -> cluster.startWith(name, "featureLevel: 1\n" + TLS_OR_PLAIN));
             assertThatThrownBy(() -> setStream(client))
@@ -126,6 +172,8 @@ class UpgradeTest {
             writers.awaitMore(WRITES, ThreeProcesses.NAMES);
             writers.stop();
             assertThat(TABLE.storedKeys(client)).containsAll(writers.acknowledged());
+            await().atMost(PATIENCE)
+                    .until(() -> indexedKeys(client).containsAll(writers.acknowledged()));
             for (String name : ThreeProcesses.NAMES) {
                 assertThat(isSilent(name)).as(name).isTrue();
             }
