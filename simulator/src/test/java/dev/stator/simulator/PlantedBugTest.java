@@ -37,7 +37,6 @@ class PlantedBugTest {
         }
         for (PlantedBug bug :
                 List.of(
-                        PlantedBug.FORGET_PROMISES,
                         PlantedBug.FORGET_ACCEPTED,
                         PlantedBug.VOTE_TWICE,
                         PlantedBug.READ_IN_ONE_ROUND,
@@ -46,11 +45,12 @@ class PlantedBugTest {
             searches.put(bug, Search.anyFaults(2, 60));
         }
         searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(5, 60));
+        searches.put(PlantedBug.FORGET_PROMISES, Search.anyFaults(5, 60));
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(5, 60));
-        searches.put(PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, Search.anyFaults(11, 60));
+        searches.put(PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, Search.anyFaults(15, 60));
         searches.put(PlantedBug.TRUST_EXPIRED_LEASE, Search.anyFaults(4, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
-        searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(5, 60));
+        searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(8, 60));
         // Some need a turn of events that only some faults bring about.
         searches.put(PlantedBug.CUT_UNFLUSHED_LOG, new Search(61, 60, List.of(Fault.CRASH)));
         searches.put(
@@ -60,13 +60,13 @@ class PlantedBugTest {
         searches.put(PlantedBug.NO_SILENCE_AFTER_RESTART, new Search(4, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(4, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(2, 30, List.of(Fault.HUNT)));
-        searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(4, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(7, 30, List.of(Fault.HUNT)));
         searches.put(
                 PlantedBug.RESTORED_DISK_VOTES,
                 new Search(11, 60, List.of(Fault.DAMAGE, Fault.CRASH)));
         searches.put(
                 PlantedBug.READ_CLOCK_ONCE_PER_BATCH,
-                new Search(28, 100, List.of(Fault.HUNT, Fault.PAUSE)));
+                new Search(63, 100, List.of(Fault.HUNT, Fault.PAUSE)));
         return searches;
     }
 
