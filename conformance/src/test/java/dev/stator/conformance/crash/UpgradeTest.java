@@ -124,7 +124,7 @@ class UpgradeTest {
                 .scanPaginator(scan -> scan.tableName(TABLE.name()).indexName(INDEX))
                 .items()
                 .stream()
-                .map(entry -> entry.get(TABLE.key()).s())
+                .map(entry -> Objects.requireNonNull(entry.get(TABLE.key())).s())
                 .collect(Collectors.toSet());
     }
 
