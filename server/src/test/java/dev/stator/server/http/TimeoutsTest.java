@@ -146,6 +146,8 @@ class TimeoutsTest {
             Thread closing = Thread.ofPlatform().start(server::close);
             assertThat(idle.isClosed()).isTrue();
             assertThat(halfway.isClosed()).isTrue();
+            // The event loops are told one after the other; then it waits for the answer.
+            await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
             call.answer(new ListTablesResponse(List.of("answer"), Optional.empty()));
             Response response = busy.read();
             assertThat(response.text()).contains("answer");
