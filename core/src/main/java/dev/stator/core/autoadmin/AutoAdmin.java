@@ -33,6 +33,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
  * Owned by one thread. All times are of one clock that does not go back.
  */
 public final class AutoAdmin {
+    /** For so long a tenure outlasts its leadership to hear what became of a client's change. */
+    private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final Address self;
     private final KnownReports<GroupRoute> routes = KnownReports.ofRoutes();
     private final KnownReports<GroupContents> contents = KnownReports.ofContents();
@@ -61,6 +65,9 @@ public final class AutoAdmin {
     private final Tenure.Surroundings surroundings;
     private final Consumer<Envelope> send;
     private @Nullable Tenure tenure;
+
+    /** Since when the tenure is without its leadership. */
+    private OptionalLong deposedAtNanos = OptionalLong.empty();
 
     /** The time of the current event, and the call identifiers, which are never used again. */
     static final class Clock {
@@ -197,15 +204,37 @@ public final class AutoAdmin {
             long ballotRound, boolean leading, long nowNanos, long wallMillis) {
         begin(nowNanos, wallMillis);
         Tenure present = tenure;
-        if (present != null && (!leading || present.term() != ballotRound)) {
-            tenure = null;
-            present.end();
-            present = null;
+        if (present != null && !leading) {
+            deposedAtNanos = OptionalLong.of(deposedAtNanos.orElse(nowNanos));
+            present.records().doubt(true); // A write that is refused is not tried again.
+            endIfDeposed();
+        } else if (present != null
+                && (present.term() != ballotRound || deposedAtNanos.isPresent())) {
+            end(present);
         }
-        if (leading && present == null) {
+        if (leading && tenure == null) {
             tenure = new Tenure(surroundings, ballotRound);
         }
         finish();
+    }
+
+    /**
+     * A leader that hands over has committed or refused each write, and the answer is on its way.
+     */
+    private void endIfDeposed() {
+        Tenure present = tenure;
+        if (present != null
+                && deposedAtNanos.isPresent()
+                && (!present.records().writesForClient()
+                        || clock.nowNanos - deposedAtNanos.getAsLong() >= LAST_ANSWER_NANOS)) {
+            end(present);
+        }
+    }
+
+    private void end(Tenure present) {
+        tenure = null;
+        deposedAtNanos = OptionalLong.empty();
+        present.end();
     }
 
     /** A message for auto-admin arrived. */
@@ -310,6 +339,7 @@ public final class AutoAdmin {
     }
 
     private void finish() {
+        endIfDeposed();
         if (tenure != null) {
             tenure.finish();
         }

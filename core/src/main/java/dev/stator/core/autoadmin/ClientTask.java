@@ -123,6 +123,11 @@ abstract class ClientTask implements TableRecords.Task {
     }
 
     @Override
+    public boolean isWriting() {
+        return writing && !answered;
+    }
+
+    @Override
     public boolean turnAway() {
         if (!writing) {
             answer(new AdminResponse.NotLeader(Optional.empty()));

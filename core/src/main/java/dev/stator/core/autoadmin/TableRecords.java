@@ -68,6 +68,11 @@ final class TableRecords {
         /** This auto-admin leads no more; nothing will be heard of what is under way. */
         void abandon();
 
+        /** Whether to abandon it now would leave a client in doubt. */
+        default boolean isWriting() {
+            return false;
+        }
+
         /**
          * This auto-admin seems to lead no more, and may yet find that it does.
          *
@@ -245,6 +250,10 @@ final class TableRecords {
     /** Lets those go that have waited for their turn for as long as they may. */
     void expire() {
         waiting.removeIf(Task::turnAwayIfLate);
+    }
+
+    boolean writesForClient() {
+        return current != null && current.isWriting();
     }
 
     /** Ends everything; nothing more is done. */

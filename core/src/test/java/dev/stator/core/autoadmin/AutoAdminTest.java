@@ -37,6 +37,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AutoAdminTest {
     private static final int LONG_ENOUGH_MILLIS = 15_000;
@@ -666,5 +668,21 @@ class AutoAdminTest {
         world.run(100);
         assertThat(world.answers.get(waiting))
                 .isEqualTo(new AdminResponse.NotLeader(Optional.empty()));
+    }
+
+    /** The word that the leadership has ended overtakes the answer to the write. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    void aChangeThatMeetsAHandOverIsDoneOrSentElsewhere(int afterMillis) {
+        world.run(1_000);
+        long call = world.ask(NODE_A, new CreateTable(wanted("orders")));
+        world.run(afterMillis);
+        world.deposeSilently(NODE_B);
+        world.host(NODE_A).admin.systemLeadership(1, false, world.nowNanos(), world.wallMillis());
+        world.run(LONG_ENOUGH_MILLIS);
+
+        AdminResponse answer = world.answers.get(call);
+        assertThat(answer).isNotNull().isNotInstanceOf(AdminResponse.Failed.class);
+        assertThat(world.store.tables()).hasSize(answer instanceof AdminResponse.NotLeader ? 0 : 1);
     }
 }
