@@ -10,50 +10,21 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
-import dev.stator.replication.NodeId;
-import dev.stator.replication.NodeMessage;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A follows B, and does not hear C. */
-class BacklogsTest extends ShardFixture {
-    private static final Ballot LED = new Ballot(3, B);
+class BacklogsTest extends FollowerFixture {
     private static final byte[] PLAIN =
             CommandCodec.encode(
                     new Command.Changes(List.of(new Command.Change.Delete(PlacementKey.FIRST, 1))));
 
-    private long lastLsn;
-    private long nowNanos;
-
-    @BeforeEach
-    void follow() {
-        effects.backlogHasRoom = true;
-        shard.start(Map.of(), 0);
-        shard.host(replica(B, A, C));
-    }
-
     /** One more entry is committed, flushed and cut. */
     private LogEntry cut(byte[] command) {
-        LogEntry entry = new LogEntry(++lastLsn, LED, LogEntry.Kind.COMMAND, command);
-        Ballot previous = lastLsn == 1 ? Ballot.NONE : LED;
-        answer(
-                new GroupMessage.Accept(
-                        LED, lastLsn - 1, previous, List.of(entry), lastLsn, lastLsn, 1),
-                nowNanos);
-        shard.onLogSynced(effects.records, nowNanos);
-        shard.onStoreApplied(GROUP, lastLsn, nowNanos);
-        shard.onStoreFlushed(Map.of(GROUP.value(), lastLsn), nowNanos);
-        assertThat(shard.status(nowNanos).getFirst().baseLsn()).isEqualTo(lastLsn);
+        LogEntry entry = commit(command);
+        assertThat(baseLsn()).isEqualTo(entry.lsn());
         return entry;
-    }
-
-    private void hear(NodeId... nodes) {
-        for (NodeId node : nodes) {
-            deliver(node, new Message.BetweenNodes(new NodeMessage.Heartbeat(1, 1, 0, List.of())));
-        }
     }
 
     private List<Long> kept() {

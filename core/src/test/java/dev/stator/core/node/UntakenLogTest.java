@@ -18,10 +18,8 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
-import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,9 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A follows B, which has the whole log cut as soon as it is committed. */
-class UntakenLogTest extends ShardFixture {
-    private static final Ballot LED = new Ballot(3, B);
+/** What a follower keeps of its log for global indexes. */
+class UntakenLogTest extends FollowerFixture {
     private static final List<Command.Change> DELETE =
             List.of(new Command.Change.Delete(PlacementKey.FIRST, 1));
     private static final Command PLAIN = new Command.Changes(DELETE);
@@ -44,36 +41,14 @@ class UntakenLogTest extends ShardFixture {
             new Command.RecordedChanges(DELETE, List.of(Optional.empty()));
 
     private final List<LogEntry> proposed = new ArrayList<>();
-    private long lastLsn;
-    private long nowNanos;
 
     @BeforeEach
-    void follow() {
-        effects.backlogHasRoom = true;
-        shard.start(Map.of(), 0);
-        shard.host(replica(B, A, C));
-        hearAll();
-    }
-
-    private void hearAll() {
-        for (NodeId node : List.of(B, C)) {
-            var heartbeat = new NodeMessage.Heartbeat(1, 1, 0, List.of());
-            deliver(node, new Message.BetweenNodes(heartbeat));
-        }
+    void hearAll() {
+        hear(B, C);
     }
 
     private LogEntry commit(Command command) {
-        LogEntry entry =
-                new LogEntry(++lastLsn, LED, LogEntry.Kind.COMMAND, CommandCodec.encode(command));
-        Ballot previous = lastLsn == 1 ? Ballot.NONE : LED;
-        answer(
-                new GroupMessage.Accept(
-                        LED, lastLsn - 1, previous, List.of(entry), lastLsn, lastLsn, 1),
-                nowNanos);
-        shard.onLogSynced(effects.records, nowNanos);
-        shard.onStoreApplied(GROUP, lastLsn, nowNanos);
-        shard.onStoreFlushed(Map.of(GROUP.value(), lastLsn), nowNanos);
-        return entry;
+        return commit(CommandCodec.encode(command));
     }
 
     /** It is entry 3. */
@@ -116,10 +91,6 @@ class UntakenLogTest extends ShardFixture {
 
     private void fromB(Message message) {
         shard.onMessage(new Envelope(Address.storage(B), Address.storage(A), message), nowNanos);
-    }
-
-    private long baseLsn() {
-        return shard.status(nowNanos).getFirst().baseLsn();
     }
 
     private List<List<LogEntry>> ask(long afterLsn) {
