@@ -99,4 +99,94 @@ class CampaignTest extends OneMember {
         member.receive(C, new GroupMessage.Prepare(new Ballot(3, C), 0));
         assertThat(member.takeSent(C, GroupMessage.Promise.class)).hasSize(1);
     }
+
+    @Test
+    void aRepeatedQuestionIsNotAnsweredBeforeThePromiseIsOnDisk() {
+        GroupMessage question = new GroupMessage.Prepare(new Ballot(2, C), 0);
+
+        member.group.onMessage(C, question, now);
+        member.group.onMessage(C, question, now);
+
+        assertThat(member.sent).isEmpty();
+    }
+
+    @Test
+    void aShortLogOfALaterBallotIsBetterThanALongOne() {
+        Ballot before = new Ballot(1, B);
+        member.receive(B, accept(before, 0, Ballot.NONE, 0, before, before, before));
+        member.receive(B, new GroupMessage.Resigned(before));
+
+        member.receive(C, new GroupMessage.Promise(campaign(), 1, new Ballot(1, C), 0));
+
+        assertThat(member.takeSent(C, GroupMessage.Fetch.class)).hasSize(1);
+    }
+
+    @Test
+    void ofOneBallotTheLongerLogIsBetter() {
+        Ballot before = new Ballot(1, B);
+        member.receive(B, accept(before, 0, Ballot.NONE, 0, before));
+        member.receive(B, new GroupMessage.Resigned(before));
+
+        member.receive(C, new GroupMessage.Promise(campaign(), 2, before, 0));
+
+        assertThat(member.takeSent(C, GroupMessage.Fetch.class)).hasSize(1);
+    }
+
+    @Test
+    void onlyTheAnswerThatIsAwaitedIsAdopted() {
+        Ballot ballot = campaign();
+        Ballot before = new Ballot(1, C);
+        member.receive(B, new GroupMessage.Promise(ballot, 2, before, 0));
+        List<LogEntry> log = accept(before, 0, before, 0, before, before).entries();
+
+        member.receive(C, new GroupMessage.Fetched(ballot, 1, log, 2));
+        member.receive(B, new GroupMessage.Fetched(before, 1, log, 2));
+        member.receive(B, new GroupMessage.Fetched(ballot, 2, log.subList(1, 2), 2));
+
+        assertThat(member.group.lastLsn()).isZero();
+    }
+
+    @Test
+    void membersThatTheAdoptedLogBringsMustPromiseToo() {
+        NodeId d = new NodeId(0, 4);
+        Ballot ballot = campaign();
+        Ballot before = new Ballot(1, C);
+        byte[] joint = FIRST.joinedBy(List.of(storing(A), storing(C), storing(d)));
+        member.receive(B, new GroupMessage.Promise(ballot, 1, before, 0));
+
+        member.receive(
+                B,
+                new GroupMessage.Fetched(
+                        ballot,
+                        1,
+                        List.of(new LogEntry(1, before, LogEntry.Kind.CONFIGURATION, joint)),
+                        1));
+        assertThat(member.group.leads()).isFalse();
+        assertThat(member.takeSent(d, GroupMessage.Prepare.class)).hasSize(1);
+
+        member.receive(d, new GroupMessage.Promise(ballot, 0, Ballot.NONE, 0));
+        assertThat(member.group.leads()).isTrue();
+    }
+
+    @Test
+    void whatWasAcceptedIsNotConfirmedOnceAnotherBallotIsPromised() {
+        Ballot led = new Ballot(1, B);
+        member.group.onMessage(B, accept(led, 0, Ballot.NONE, 0, led), now);
+
+        member.receive(C, new GroupMessage.Prepare(new Ballot(2, C), 0));
+
+        assertThat(member.takeSent(B, GroupMessage.Accepted.class)).isEmpty();
+    }
+
+    @Test
+    void whoMayBeBoundByItsEarlierRunGrantsNothing() {
+        member = new MemberA(true, now, List.of(), Limits.DEFAULT);
+        member.group.startFrom(0, Ballot.NONE, FIRST);
+
+        member.receive(B, accept(new Ballot(1, B), 1));
+
+        assertThat(member.takeSent(B, GroupMessage.Accepted.class))
+                .singleElement()
+                .matches(accepted -> accepted.grantIncarnation() == 0);
+    }
 }

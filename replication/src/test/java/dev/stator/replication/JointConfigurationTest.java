@@ -109,4 +109,36 @@ class JointConfigurationTest extends OneMember {
         member.receive(C, new GroupMessage.Left(ballot));
         assertThat(toldToCAfterAPause()).isEmpty();
     }
+
+    @Test
+    void aNewMemberGetsItsVoteOnlyWithTheLogAndWithItemsOnDisk() {
+        List<Member> wanted = List.of(storing(A), storing(B), storing(D));
+        Ballot ballot = lead();
+        member.group.propose(new byte[1]);
+        member.receive(B, confirmed(ballot, 1));
+        member.group.changeMembers(wanted, now);
+
+        member.receive(D, new GroupMessage.Accepted(ballot, 2, 1, 0, 1));
+        member.group.changeMembers(wanted, now);
+        assertThat(member.group.configuration().isJoint()).as("without items").isFalse();
+
+        member.group.propose(new byte[1]);
+        member.group.changeMembers(wanted, now);
+        member.receive(D, new GroupMessage.Accepted(ballot, 2, 1, 1, 1));
+        member.group.changeMembers(wanted, now);
+        assertThat(member.group.configuration().isJoint()).as("while it lags").isFalse();
+
+        member.receive(D, new GroupMessage.Accepted(ballot, 3, 1, 1, 1));
+        member.group.changeMembers(wanted, now);
+        assertThat(member.group.configuration().isJoint()).isTrue();
+    }
+
+    @Test
+    void noChangeBeginsBeforeAnEntryOfTheBallotIsCommitted() {
+        lead();
+
+        member.group.changeMembers(List.of(storing(A), storing(B)), now);
+
+        assertThat(member.group.configuration()).isEqualTo(FIRST);
+    }
 }

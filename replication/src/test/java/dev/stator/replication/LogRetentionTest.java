@@ -182,4 +182,17 @@ class LogRetentionTest extends OneMember {
         receiveFromC(member.group.lastLsn(), 0);
         assertThat(write(1)).isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLogWaitsForASnapshotToGoOnButNeitherLongNorAtAnySize(boolean grows) {
+        member.receive(C, new GroupMessage.Unfilled(ballot));
+        write(2 * RETAINED);
+        assertThat(member.group.baseLsn()).isZero();
+
+        now += grows ? 0 : TimeUnit.SECONDS.toNanos(30);
+        write(grows ? CATCH_UP : 1);
+
+        assertThat(member.group.baseLsn()).isEqualTo(3);
+    }
 }

@@ -137,6 +137,24 @@ class LostLogTest extends OneMember {
         assertThat(member.removals).isOne();
     }
 
+    @Test
+    void noCheckpointMakesAMemberOfIt() {
+        loseLog();
+
+        assertThat(member.group.checkpoint()).isTrue();
+        assertThat(member.records).isZero();
+    }
+
+    @Test
+    void aLateWordOfAnEarlierLeaderDoesNotUndoThatOfThePresentOne() {
+        loseLog();
+        readmittedFrom(5);
+
+        member.receive(C, new GroupMessage.Readmission(new Ballot(0, C), RUN, 2));
+
+        assertThat(member.group.isMadeWholeBy(5)).isTrue();
+    }
+
     // ---- The leader
 
     private List<GroupMessage.Readmission> afterQuestionOfC(Ballot ballot) {
@@ -185,5 +203,37 @@ class LostLogTest extends OneMember {
         assertThat(member.group.committedLsn()).isZero();
         member.receive(C, new GroupMessage.Accepted(ballot, 1, 0, 0, 9));
         assertThat(member.group.committedLsn()).as("it is back").isEqualTo(1);
+    }
+
+    @Test
+    void whoLosesItsLogOnceMoreIsReadmittedAnew() {
+        Ballot ballot = lead();
+        renewedBy(B, 1);
+        member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
+        afterQuestionOfC(ballot);
+        renewedBy(B, 1);
+        assertThat(afterQuestionOfC(ballot)).hasSize(1);
+
+        member.receive(C, new GroupMessage.LogLost(ballot, 10));
+        member.receive(C, new GroupMessage.LogLost(ballot, 10));
+        assertThat(member.takeSent(C, GroupMessage.Readmission.class)).isEmpty();
+
+        renewedBy(B, 1);
+        member.receive(C, new GroupMessage.LogLost(ballot, 10));
+        assertThat(member.takeSent(C, GroupMessage.Readmission.class))
+                .containsExactly(new GroupMessage.Readmission(ballot, 10, 1));
+    }
+
+    @Test
+    void whatALostStoreIsSaidToHaveFlushedCutsNothing() {
+        Ballot ballot = lead();
+        member.receive(B, confirmed(ballot, 1));
+        afterQuestionOfC(ballot);
+
+        member.receive(C, new GroupMessage.Behind(ballot, 2, 1)); // Of its earlier run.
+        member.group.onFlushed(1);
+        member.group.leaveBehind(now);
+
+        assertThat(member.group.baseLsn()).isZero();
     }
 }

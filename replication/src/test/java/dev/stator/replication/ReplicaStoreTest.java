@@ -104,4 +104,56 @@ class ReplicaStoreTest extends OneMember {
         member.receive(C, accept(later, 0, LED, 0, later));
         assertThat(member.group.logSizeBytes()).isEqualTo(member.group.entry(1).sizeBytes());
     }
+
+    @Test
+    void membersThatMadeWayForOtherEntriesAreNone() {
+        Ballot later = new Ballot(2, C);
+        LogEntry joint = new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.joinedBy(MEMBERS));
+        member.receive(B, new GroupMessage.Accept(LED, 0, LED, List.of(joint), 0, 0, 1));
+
+        member.receive(C, accept(later, 0, LED, 0, later));
+
+        assertThat(member.group.configuration()).isEqualTo(FIRST);
+    }
+
+    @Test
+    void aLogBeginsWithTheMembersOfItsBase() {
+        List<Member> wanted = List.of(storing(A), storing(B), storing(new NodeId(0, 4)));
+        LogEntry joint = new LogEntry(1, LED, LogEntry.Kind.CONFIGURATION, FIRST.joinedBy(wanted));
+        member.receive(B, new GroupMessage.Accept(LED, 0, LED, List.of(joint), 1, 1, 1));
+        assertThat(member.group.baseMembers()).isEqualTo(MEMBERS);
+
+        member.group.onFlushed(1);
+
+        assertThat(member.group.baseMembers()).containsAll(wanted);
+    }
+
+    @Test
+    void aLateOrderToBeginTheLogAnewCostsNoItems() {
+        Ballot later = new Ballot(2, C);
+        member.receive(C, accept(later, 0, LED, 2, later, later));
+
+        member.receive(B, new GroupMessage.LogStart(LED, 5, LED, FIRST));
+        member.receive(C, new GroupMessage.LogStart(later, 2, later, FIRST));
+
+        assertThat(member.group.baseLsn()).isZero();
+    }
+
+    @Test
+    void aLogThatIsTooLongForOneRecordIsNotWrittenAnew() {
+        LogEntry large = new LogEntry(1, LED, LogEntry.Kind.COMMAND, new byte[25 << 20]);
+        restartWith(new GroupRecord.Appended(List.of(large)));
+
+        assertThat(member.group.checkpoint()).isFalse();
+        assertThat(member.records).isZero();
+    }
+
+    @Test
+    void aLogReachesAPositionOnlyInItsBallot() {
+        restartWith(new GroupRecord.Appended(accept(LED, 0, LED, 0, LED, LED).entries()));
+
+        assertThat(member.disk.reaches(2, LED)).isTrue();
+        assertThat(member.disk.reaches(2, new Ballot(2, C))).isFalse();
+        assertThat(member.disk.reaches(3, LED)).isFalse();
+    }
 }

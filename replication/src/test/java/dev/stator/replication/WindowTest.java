@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The bytes on their way to one node, of all groups together. */
 class WindowTest extends OneMember {
@@ -60,5 +62,57 @@ class WindowTest extends OneMember {
         assertThat(member.leases.link(C).inFlightBytes).isPositive();
         member.group.resign(now);
         assertThat(member.leases.link(C).inFlightBytes).isZero();
+    }
+
+    @Test
+    void whatWasSentToAMemberThatIsWantedNoMoreLeavesIt() {
+        NodeId d = new NodeId(0, 4);
+        Ballot ballot = leadWithB();
+        member.group.changeMembers(List.of(storing(A), storing(B), storing(d)), now);
+        member.receive(d, new GroupMessage.Behind(ballot, 1, 0));
+        assertThat(member.leases.link(d).inFlightBytes).isPositive();
+
+        member.group.changeMembers(MEMBERS, now);
+
+        assertThat(member.leases.link(d).inFlightBytes).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1000000", "100, 3000"})
+    void whatIsNotCommittedIsBoundedInEntriesAndInBytes(int entries, long bytes) {
+        member =
+                new MemberA(
+                        new Limits(
+                                16, 1 << 20, entries, bytes, 1 << 20, 1 << 20, 1 << 20, 1 << 10));
+        leadWithB();
+        byte[] payload = new byte[1_000 - LogEntry.OVERHEAD_BYTES];
+
+        for (int i = 0; i < 10; i++) {
+            assertThat(member.group.propose(payload).isPresent())
+                    .as("entry %d", i)
+                    .isEqualTo(i < 3);
+        }
+    }
+
+    @Test
+    void aLongLogIsFetchedInMessagesOfBoundedSize() {
+        Ballot led = new Ballot(1, B);
+        member = new MemberA(new Limits(16, 1, 100, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 10));
+        member.receive(B, accept(led, 0, Ballot.NONE, 0, led, led));
+        member.receive(C, new GroupMessage.Prepare(new Ballot(2, C), 0));
+
+        member.receive(C, new GroupMessage.Fetch(new Ballot(2, C), 1));
+
+        assertThat(member.takeSent(C, GroupMessage.Fetched.class))
+                .singleElement()
+                .matches(part -> part.entries().size() == 1 && part.lastLsn() == 2);
+    }
+
+    @Test
+    void logsTakeAnEighthOfASmallHeapAndNoMoreOfALargeOne() {
+        Limits small = Limits.DEFAULT.within(80 << 20);
+
+        assertThat(List.of(small.catchUpBytes(), small.allLogsBytes())).containsOnly(10L << 20);
+        assertThat(Limits.DEFAULT.within(1L << 40)).isEqualTo(Limits.DEFAULT);
     }
 }
