@@ -12,6 +12,7 @@ import dev.stator.storage.disk.DiskFile;
 import dev.stator.storage.disk.ForwardingDisk;
 import dev.stator.storage.disk.MemoryDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -175,5 +176,28 @@ class BacklogTest {
         keep(33, 34);
 
         assertThat(kept()).containsExactly(33L, 34L);
+    }
+
+    @Test
+    void whatWasFlushedOutlastsACrashAndCountsAgainstTheBudget() throws IOException {
+        backlog.keep(GROUP, entries(1, 60), 0);
+        backlog.flush(Long.MAX_VALUE);
+
+        backlog = Backlog.open(disk, streams, losses::add);
+
+        assertThat(kept()).hasSize(60);
+        assertThat(backlog.keep(GROUP, entries(61, 80), 0)).isFalse();
+    }
+
+    @Test
+    void filesOfWhichNobodyKnowsWhatTheyLackAreGivenUp() throws IOException {
+        keep(1, 30);
+        try (DiskFile file = disk.create(new ChangeFile.Name(2, true).toString())) {
+            file.write(ByteBuffer.allocate(200), 0);
+        }
+
+        backlog = Backlog.open(disk, streams, losses::add);
+
+        assertThat(disk.list()).isEmpty();
     }
 }

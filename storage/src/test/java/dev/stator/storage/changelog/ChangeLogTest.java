@@ -254,6 +254,20 @@ class ChangeLogTest {
     }
 
     @Test
+    void aTrickleOfEntriesKeepsNoOldOnesInAFileThatNeverFills() throws IOException {
+        disk.killProcess();
+        log = GivenHistory.open(disk, new ChangeLogOptions(1 << 20, 10, 100, 1 << 20));
+
+        for (long millis = 10; millis <= 300; millis += 10) {
+            give(GROUP, millis, NOW + millis);
+            log.flush();
+            log.tidy(NOW + millis, _ -> true);
+        }
+
+        assertThat(lsns(GROUP)).startsWith(210L).hasSize(10);
+    }
+
+    @Test
     void positionsAreLoweredToWhatIsFlushed() throws IOException {
         give(GROUP, 3, NOW);
         Map<Long, Long> store = Map.of(GROUP.value(), 8L, OTHER.value(), 9L);

@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileDiskTest extends DiskContractTest {
@@ -54,5 +61,67 @@ class FileDiskTest extends DiskContractTest {
             holder.destroyForcibly().waitFor();
         }
         open().close();
+    }
+
+    /** No test can cut the power, so the JVM's record of its calls stands in. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void syncsReachTheOperatingSystem() throws IOException {
+        Path node = directory.resolve("data/node");
+        Path events = directory.resolve("events.jfr");
+        ByteBuffer page =
+                ByteBuffer.allocateDirect(2 * DiskFile.PAGE_BYTES)
+                        .alignedSlice(DiskFile.PAGE_BYTES)
+                        .slice(0, DiskFile.PAGE_BYTES);
+        boolean writesThrough;
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            try (Disk disk = open();
+                    DiskFile file = disk.create("file")) {
+                file.write(bytes("a"), 0);
+                file.sync();
+                disk.create("pages").close();
+                disk.syncDirectory();
+                try (DiskFile pages = disk.openForPages("pages")) {
+                    writesThrough = isOpenWithDsync(node.resolve("pages").toRealPath());
+                    pages.write(page, 0);
+                    pages.sync();
+                    pages.truncate(1);
+                    pages.sync();
+                }
+            }
+            recording.dump(events);
+        }
+
+        List<Path> synced =
+                RecordingFile.readAllEvents(events).stream()
+                        .map(event -> Path.of(String.valueOf(event.getString("path"))))
+                        .toList();
+        assertThat(synced)
+                .contains(directory, directory.resolve("data"), node, node.resolve("file"));
+        assertThat(synced).filteredOn(node.resolve("pages")::equals).hasSize(writesThrough ? 1 : 2);
+    }
+
+    private static boolean isOpenWithDsync(Path file) throws IOException {
+        int dsync = 0x1000;
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+            Path descriptor =
+                    descriptors.filter(link -> leadsTo(link, file)).findFirst().orElseThrow();
+            return Files.readAllLines(
+                            Path.of("/proc/self/fdinfo").resolve(descriptor.getFileName()))
+                    .stream()
+                    .filter(line -> line.startsWith("flags:"))
+                    .anyMatch(
+                            line -> (Integer.parseInt(line.replaceAll("\\D", ""), 8) & dsync) != 0);
+        }
+    }
+
+    private static boolean leadsTo(Path link, Path file) {
+        try {
+            return Files.readSymbolicLink(link).equals(file);
+        } catch (IOException closedMeanwhile) {
+            return false;
+        }
     }
 }

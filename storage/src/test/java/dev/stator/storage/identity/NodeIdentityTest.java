@@ -9,6 +9,7 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.OtherFormatException;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.io.IOException;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,42 @@ class NodeIdentityTest {
             assertThat(NodeIdentity.openOrMint(some.open(), SECOND).id())
                     .as("seed %d", seed)
                     .isIn(FIRST, SECOND);
+        }
+    }
+
+    @Test
+    void theLevelAndTheMarkOfUseKeepEachOther() throws IOException {
+        Disk disk = simulated.open();
+
+        NodeIdentity marked =
+                NodeIdentity.openOrMint(disk, FIRST).raise(disk, 2).markInitialized(disk);
+        assertThat(NodeIdentity.openOrMint(disk, SECOND))
+                .isEqualTo(new NodeIdentity(FIRST, true, 2));
+
+        marked.raise(disk, 3);
+        assertThat(NodeIdentity.openOrMint(disk, SECOND))
+                .isEqualTo(new NodeIdentity(FIRST, true, 3));
+    }
+
+    @Test
+    void aReplacementHasTheIdentityOfTheLostDiskOnlyWithAllElse() throws IOException {
+        RunHistory lastRun = new RunHistory(7, List.of(70L));
+        for (int syncs = 0; syncs < 3; syncs++) {
+            SimulatedDisk some = new SimulatedDisk();
+            some.armAfter(SimulatedDisk.Fault.SYNC, syncs);
+            assertThatThrownBy(() -> Replacement.prepare(some.open(), FIRST, lastRun, 50))
+                    .isInstanceOf(IOException.class);
+            some.killProcess();
+            Disk disk = some.open();
+            assertThat(disk.list())
+                    .doesNotContain(NodeIdentity.FILE_NAME)
+                    .allMatch(Replacement::mayReplace);
+
+            Replacement.prepare(disk, FIRST, lastRun, 50);
+
+            assertThat(Replacement.lastGroupLost(disk)).hasValue(50);
+            assertThat(RunHistory.begin(disk, false, 80))
+                    .isEqualTo(new RunHistory(8, List.of(70L, 80L)));
         }
     }
 }

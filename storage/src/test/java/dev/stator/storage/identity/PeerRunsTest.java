@@ -125,4 +125,12 @@ class PeerRunsTest {
         assertThatThrownBy(() -> RunHistory.decode(new byte[30]))
                 .isInstanceOf(DamagedFileException.class);
     }
+
+    @Test
+    void aNodeIsAdmittedAfterMoreRunsThanItRemembers() throws IOException {
+        assertThat(isAdmitted(new RunHistory(1, List.of(11L)))).isTrue();
+
+        assertThat(isAdmitted(new RunHistory(3, List.of(12L, 13L)))).isTrue();
+        assertThat(PeerRuns.open(peerDisk).latest(NODE)).contains(new RunHistory(3, List.of(13L)));
+    }
 }

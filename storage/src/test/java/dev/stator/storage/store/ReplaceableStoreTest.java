@@ -135,6 +135,7 @@ class ReplaceableStoreTest {
                         .isInstanceOf(CorruptStoreException.class);
             }
             store.replace(new CorruptStoreException("a block"));
+            assertThat(store.wasReplaced()).isTrue();
             assertThat(store.get(new byte[] {2})).isNull();
             assertThat(store.appliedPositions()).isEmpty();
             write(store, 5, KEY);
@@ -145,5 +146,43 @@ class ReplaceableStoreTest {
             assertThat(store.wasReplaced()).as("after a restart, too").isTrue();
         }
         assertThat(Arrays.asList(parent.toFile().list())).contains("store.damaged");
+    }
+
+    @Test
+    void aStoreThatIsInUseIsNotTakenForADamagedOne() throws IOException {
+        try (ReplaceableStore store = open()) {
+            assertThatThrownBy(() -> open().close()).hasMessageContaining("lock");
+
+            assertThat(parent.resolve("store.damaged")).doesNotExist();
+            assertThat(store.get(KEY)).containsExactly(1);
+        }
+    }
+
+    @Test
+    void whatWasFlushedIsInTheFiles() throws IOException {
+        try (ReplaceableStore store = open()) {
+            write(store, 100, KEY);
+            store.flush();
+
+            store.replace(new CorruptStoreException("closes it without a flush"));
+        }
+
+        directory = parent.resolve("store.damaged");
+        try (ReplaceableStore flushed = open()) {
+            assertThat(flushed.get(KEY)).containsExactly(100);
+        }
+    }
+
+    @Test
+    void aDeletionOfDamagedFilesThatWasInterruptedIsFinished() throws IOException {
+        Path gone = Files.createDirectory(parent.resolve("store.gone"));
+        Files.createFile(gone.resolve("CURRENT"));
+
+        try (ReplaceableStore store = open()) {
+            assertThat(store.wasReplaced()).isTrue();
+            store.whole();
+        }
+
+        assertThat(gone).doesNotExist();
     }
 }

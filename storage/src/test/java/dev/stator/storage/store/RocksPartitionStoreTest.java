@@ -79,6 +79,28 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     @Test
+    void aSnapshotRemovesARowThatLiesBehindManyDeletedOnes() throws IOException {
+        List<StoreWrite> writes = new ArrayList<>(row("y"));
+        for (int i = 0; i < 2_000; i++) {
+            writes.add(new StoreWrite.Delete(key("k" + i)));
+        }
+        store().write(List.of(new StoreBatch(1, 1, writes, List.of())));
+
+        store().write(List.of(beginningOfSnapshot("a", "z")));
+
+        assertThat(store().get(key("y"))).isNull();
+    }
+
+    @Test
+    void theLongestKeysAreKeptWhole() throws IOException {
+        String longest = "k".repeat(6_000);
+
+        store().write(List.of(new StoreBatch(1, 1, row(longest), List.of())));
+
+        assertThat(store().get(key(longest))).isEqualTo(key("1"));
+    }
+
+    @Test
     void anOrderlyCloseLosesNothing() throws IOException {
         store().write(
                         List.of(
@@ -154,6 +176,8 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
         flipFirstByteOfItems();
         try (PartitionStore after = RocksPartitionStore.open(path(), SMALL)) {
             assertThatThrownBy(() -> after.get(key("k"))).isInstanceOf(CorruptStoreException.class);
+            assertThatThrownBy(() -> after.scanReverse(range("a", "z"), (_, _) -> true))
+                    .isInstanceOf(CorruptStoreException.class);
             assertThatThrownBy(() -> after.scan(range("a", "z"), (_, _) -> true))
                     .isInstanceOf(CorruptStoreException.class);
         }
