@@ -7,9 +7,13 @@ import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.EncodedCommand;
 import dev.stator.core.wire.Message;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
+import dev.stator.replication.Stretch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -141,5 +145,43 @@ class BacklogsTest extends FollowerFixture {
         completeRead();
 
         assertThat(effects.sent).isEmpty();
+    }
+
+    private void read(GroupId group, long afterLsn, List<List<LogEntry>> runs) {
+        shard.backlogs()
+                .read(
+                        new Backlogs.Reader(group, C, TableId.NONE),
+                        new Stretch(afterLsn, 3, 1 << 20),
+                        runs::add);
+    }
+
+    @Test
+    void fewReadsAreUnderWayAndTheOthersTakeTheirTurn() {
+        List<List<LogEntry>> runs = new ArrayList<>();
+        for (int group = 0; group <= Backlogs.READS_MAX; group++) {
+            read(new GroupId(group), 1, runs);
+        }
+        assertThat(effects.backlogReads).hasSize(Backlogs.READS_MAX);
+
+        completeRead();
+
+        assertThat(runs).hasSize(1);
+        assertThat(effects.backlogReads).hasSize(Backlogs.READS_MAX);
+    }
+
+    @Test
+    void filesThatBeginLaterThanAskedForGiveNothing() {
+        cut(PLAIN);
+        cut(PLAIN);
+        effects.backlog.clear();
+        LogEntry third = cut(PLAIN);
+        List<List<LogEntry>> runs = new ArrayList<>();
+
+        read(GROUP, 1, runs);
+        completeRead();
+        read(GROUP, 2, runs);
+        completeRead();
+
+        assertThat(runs).containsExactly(List.of(), List.of(third));
     }
 }

@@ -65,6 +65,8 @@ final class ShardEffects implements ShardPort {
     static final class ScriptedFile implements IncomingFile {
         final Runnable failed;
         Runnable appended = () -> {};
+        @Nullable Runnable finished;
+        boolean ingested;
         boolean discarded;
 
         ScriptedFile(Runnable failed) {
@@ -77,11 +79,16 @@ final class ShardEffects implements ShardPort {
         }
 
         @Override
-        public void finish(Runnable then) {}
+        public void finish(Runnable then) {
+            finished = then;
+        }
 
         @Override
         public void ingest() {
-            throw new AssertionError("it is not finished");
+            if (finished == null) {
+                throw new AssertionError("it is not finished");
+            }
+            ingested = true;
         }
 
         @Override

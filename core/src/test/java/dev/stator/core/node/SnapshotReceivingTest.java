@@ -11,9 +11,11 @@ import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
+import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
@@ -26,6 +28,7 @@ import dev.stator.replication.Timing;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -272,5 +275,70 @@ class SnapshotReceivingTest extends ShardFixture {
         receive(2);
         shard.onStoreLost(0);
         assertThat(offer(2)).contains(SnapshotCursor.START);
+    }
+
+    @Test
+    void theTombstoneOfAPartStaysWhileThePartDoes() {
+        startWithAPart();
+        GroupRanges ended = new GroupRanges(List.of(new GroupRanges.Range(5, 9)));
+
+        deliver(B, new MetadataMessage.GroupsEnded(ended));
+        List.copyOf(effects.flushes).forEach(Runnable::run);
+
+        assertThat(shard.tombstones()).hasSize(1);
+    }
+
+    @Test
+    void aStoreThatIsBehindIsGivenNoRows() {
+        effects.storeKeepsUp = false;
+        receive(1);
+        assertThat(effects.batches).isEmpty();
+
+        effects.storeKeepsUp = true;
+        shard.onTick(0);
+        assertThat(taken()).containsExactly(0);
+    }
+
+    @Test
+    void chunksBeyondTheWindowAreNotKept() {
+        receive(0);
+        deliver(B, chunk(1, SnapshotTransfer.WINDOW, SnapshotTransfer.WINDOW));
+
+        for (int row = 0; row < SnapshotTransfer.WINDOW; row++) {
+            deliver(B, chunk(1, row, row));
+        }
+
+        assertThat(taken()).hasSize(SnapshotTransfer.WINDOW);
+    }
+
+    @Test
+    void aFullFileIsIngestedAndOnlyThenTheCursorMoves() {
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        effects.flushes.removeLast().run();
+        ShardEffects.ScriptedFile file = effects.files.getFirst();
+        int rows = SnapshotWriter.BATCHED_CHUNKS + 1;
+        effects.batches.clear();
+        for (file.appended.run(); file.finished == null; file.appended.run()) {
+            assertThat(rows).isLessThan(SnapshotWriter.BATCHED_CHUNKS + SnapshotWriter.FILE_CHUNKS);
+            deliver(B, chunk(1, rows, rows));
+            rows++;
+        }
+        assertThat(effects.batches).isEmpty();
+
+        Objects.requireNonNull(file.finished).run();
+
+        assertThat(file.ingested).isTrue();
+        assertThat(effects.batches.getLast().state()).isEqualTo(cursor(rows).asPosition().state());
+    }
+
+    @Test
+    void aFlushThatOutlastsItsReplicaBeginsNoFile() {
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        Runnable flushed = effects.flushes.removeLast();
+        deliver(B, new Message.DropReplica(1, GROUP));
+
+        flushed.run();
+
+        assertThat(effects.files).isEmpty();
     }
 }

@@ -19,6 +19,7 @@ import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -199,5 +200,31 @@ class TombstonesTest extends ShardFixture {
                         new PartitionRequest.FindKeptChanges());
         shard.onMessage(new Envelope(Address.admin(A), Address.storage(A), call), 0);
         return ((Message.PartitionAnswer) effects.sent.getLast().message()).response();
+    }
+
+    @Test
+    void aGroupThatWasDroppedIsNotJoinedAgain() {
+        shard.start(Map.of(), 0);
+        hostAndDrop(GROUP.value());
+        syncAndFlush();
+
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+
+        assertThat(shard.status(nowNanos)).isEmpty();
+    }
+
+    @Test
+    void aReplicaComesAgainOnlyOnceTheItemsOfTheOneBeforeItAreRemoved() {
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+        answer(new GroupMessage.Removed(new Ballot(3, B), 4), nowNanos);
+        shard.flush(nowNanos);
+
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+        assertThat(shard.status(nowNanos)).isEmpty();
+
+        syncAndFlush();
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+        assertThat(shard.status(nowNanos)).hasSize(1);
     }
 }
