@@ -1,8 +1,12 @@
 package dev.stator.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -19,24 +23,37 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
 import dev.stator.replication.Timing;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.WrongMessages;
 import dev.stator.server.transport.Transport;
+import dev.stator.storage.disk.DamagedFileException;
+import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.identity.Replacement;
+import dev.stator.storage.identity.RunHistory;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.wal.CorruptWalException;
+import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalVisitor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -58,11 +75,14 @@ class NodeRuntimeTest {
     private static final long RESIGNATION_MILLIS_MAX = 2_500;
 
     private final BlockingQueue<Envelope> toRouter = new LinkedBlockingQueue<>();
+    private final BlockingQueue<NodeMessage> toNodes = new LinkedBlockingQueue<>();
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
     private final Transport transport =
             envelope -> {
                 if (envelope.to().equals(ROUTER)) {
                     toRouter.add(envelope);
+                } else if (envelope.message() instanceof Message.BetweenNodes(var message)) {
+                    toNodes.add(message);
                 }
             };
     private NodeRuntime node;
@@ -191,22 +211,24 @@ class NodeRuntimeTest {
 
     private static Set<GroupId> groupsInLog(Path directory) throws IOException {
         Set<GroupId> groups = new TreeSet<>();
-        WalVisitor visitor =
-                new WalVisitor() {
-                    @Override
-                    public void record(long groupId, boolean reset, byte[] payload) {
-                        groups.add(new GroupId(groupId));
-                    }
-
-                    @Override
-                    public void forgotten(long groupId) {
-                        groups.remove(new GroupId(groupId));
-                    }
-                };
         try (NodeFiles files = NodeFiles.open(directory)) {
-            files.openWal(visitor).close();
+            files.openWal(visitor(groups)).close();
         }
         return groups;
+    }
+
+    private static WalVisitor visitor(Set<GroupId> groups) {
+        return new WalVisitor() {
+            @Override
+            public void record(long groupId, boolean reset, byte[] payload) {
+                groups.add(new GroupId(groupId));
+            }
+
+            @Override
+            public void forgotten(long groupId) {
+                groups.remove(new GroupId(groupId));
+            }
+        };
     }
 
     @AfterEach
@@ -274,6 +296,140 @@ class NodeRuntimeTest {
             latch.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    @Test
+    void aNodeThatHasFailedSendsNothing() {
+        Envelope late =
+                new Envelope(
+                        Address.storage(self),
+                        ROUTER,
+                        new Message.ReplicaHosted(1, GroupId.SYSTEM));
+        node.fail(new IllegalStateException("a mistake"));
+
+        node.send(late);
+        node.sendAll(List.of(late));
+
+        assertThat(toRouter).isEmpty();
+    }
+
+    @Test
+    void aRestartIsANewRunThatKnowsItsGroupsAndTheRunsOfOthers(@TempDir Path directory)
+            throws Exception {
+        NodeId peer = new NodeId(0, 2);
+        node.close();
+        ReplicaDescriptor last = start(directory, 1).getLast();
+        send(Address.storage(self), new Message.HostReplica(1, last));
+        awaitLog(2);
+        assertThat(node.admit(peer, new RunHistory(2, List.of(11L, 12L)))).isTrue();
+        node.close();
+        toNodes.clear();
+
+        start(directory, 1);
+
+        assertThat(toNodes.poll(WAIT_SECONDS_MAX, TimeUnit.SECONDS))
+                .isInstanceOfSatisfying(
+                        NodeMessage.Heartbeat.class,
+                        heartbeat -> assertThat(heartbeat.incarnation()).isEqualTo(2));
+        assertThat(node.lastGroup()).isEqualTo(last.group().value());
+        assertThat(node.admit(peer, new RunHistory(1, List.of(11L)))).isFalse();
+        node.close();
+    }
+
+    @Test
+    void aNodeThatIsToldToBeAnOlderCopyStopsForGood(@TempDir Path directory) throws IOException {
+        try (NodeRuntime older = open(NodeFiles.open(directory))) {
+            older.forgetful("others know later runs of it");
+
+            assertThat(older.isRunning()).isFalse();
+        }
+
+        assertThatThrownBy(() -> NodeFiles.open(directory).close())
+                .isInstanceOf(DamagedFileException.class);
+    }
+
+    @Test
+    void aNodeThatHasLostItsLogDoesNotStart(@TempDir Path directory) throws IOException {
+        open(NodeFiles.open(directory)).close();
+        Files.delete(directory.resolve("wal/000000000001.wal"));
+
+        try (NodeFiles files = NodeFiles.open(directory)) {
+            assertThatThrownBy(() -> open(files).close()).isInstanceOf(CorruptWalException.class);
+        }
+    }
+
+    @Test
+    void inThePlaceOfALostDiskNoShardTakesAnOldGroupForANewOne(@TempDir Path directory)
+            throws IOException {
+        node.close();
+        try (FileDisk disk = FileDisk.open(directory)) {
+            Replacement.prepare(disk, new UUID(0, 1), new RunHistory(1, List.of(1L)), 50);
+        }
+
+        start(directory, 2)
+                .forEach(replica ->
+                        send(Address.storage(self), new Message.HostReplica(1, replica)));
+
+        assertThat(replicas())
+                .hasSize(99)
+                .allMatch(replica -> replica.whole() == (replica.group().value() > 50));
+        node.close();
+    }
+
+    private List<ReplicaStatus> replicas() {
+        return await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(WAIT_SECONDS_MAX))
+                .until(node::status, Optional::isPresent)
+                .orElseThrow()
+                .replicas();
+    }
+
+    @Test
+    void aFlushLetsEveryShardCutItsLogs(@TempDir Path directory) throws Exception {
+        node.close();
+        Ballot led = new Ballot(1, new NodeId(0, 2));
+        LogEntry first = new LogEntry(1, led, LogEntry.Kind.BALLOT_START, new byte[0]);
+        GroupMessage cut = new GroupMessage.Accept(led, 0, Ballot.NONE, List.of(first), 1, 1, 1);
+        for (ReplicaDescriptor replica : start(directory, 2)) {
+            send(Address.storage(self), new Message.HostReplica(1, replica));
+            node.deliver(
+                    new Envelope(
+                            Address.storage(led.owner()),
+                            Address.storage(self),
+                            new Message.Replication(replica.group(), cut)));
+        }
+
+        await().atMost(Duration.ofSeconds(WAIT_SECONDS_MAX))
+                .untilAsserted(() -> {
+                    node.storeLoop().flush(() -> {});
+                    assertThat(replicas())
+                            .filteredOn(replica -> replica.baseLsn() == 1)
+                            .hasSize(98);
+                });
+        node.close();
+    }
+
+    @Test
+    void whatADamagedChangeLogMayHaveHadIsSaidToBeMissing(@TempDir Path directory)
+            throws IOException {
+        GroupId group = new GroupId(7);
+        Ballot led = new Ballot(1, self);
+        ReplicaRecord cutAtFive =
+                new ReplicaRecord.Hosted(
+                        new ReplicaDescriptor(group, 1, KeyRange.ALL, List.of()),
+                        new GroupRecord.Checkpoint(led, 5, led, List.of()));
+        try (NodeFiles files = NodeFiles.open(directory);
+                SharedWal wal = files.openWal(visitor(new TreeSet<>()))) {
+            wal.append(group.value(), true, ReplicaRecordCodec.encode(cutAtFive));
+            wal.sync();
+            files.markInitialized();
+        }
+        Path changes = Files.createDirectory(directory.resolve("changes"));
+        Files.write(changes.resolve("000000000001.sealed"), new byte[200]);
+
+        try (NodeRuntime mended = open(NodeFiles.open(directory))) {
+            assertThat(mended.changes().read(group, 0, 9, (_, _) -> true)).isEqualTo(5);
         }
     }
 }

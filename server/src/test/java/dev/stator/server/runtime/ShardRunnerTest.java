@@ -1,11 +1,15 @@
 package dev.stator.server.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.node.IncomingFile;
+import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
@@ -14,23 +18,29 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+import dev.stator.replication.NodeMessage;
 import dev.stator.replication.Timing;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.SimulatedDisk;
+import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalOptions;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +59,7 @@ import org.junit.jupiter.api.Test;
 /** When a shard hears of what it has asked WAL and store for. */
 class ShardRunnerTest {
     private static final NodeId SELF = new NodeId(0, 1);
+    private static final NodeId PEER = new NodeId(0, 3);
     private static final GroupId GROUP = new GroupId(7);
     private static final byte[] KEY = {1};
     private static final byte[] VALUE = {2, 3};
@@ -72,7 +83,9 @@ class ShardRunnerTest {
         private final WalLoop wal;
         private final ChangeLog changes = StoreLoopTest.changes();
         private final StoreLoop.Stores stores = StoreLoopTest.stores(store, changes);
-        private final StoreLoop storeLoop = new StoreLoop("store", stores, this, failure::complete);
+        private volatile PartitionStore read = store;
+        private volatile StoreLoop storeLoop =
+                new StoreLoop("store", stores, this, failure::complete);
 
         Node() throws IOException {
             SharedWal empty =
@@ -98,7 +111,7 @@ class ShardRunnerTest {
 
         @Override
         public PartitionStore store() {
-            return store;
+            return read;
         }
 
         @Override
@@ -142,7 +155,8 @@ class ShardRunnerTest {
 
         @Override
         public int storeLost() {
-            throw new AssertionError("the store is sound");
+            runner.onStoreLost();
+            return 1;
         }
 
         @Override
@@ -160,7 +174,7 @@ class ShardRunnerTest {
                         node,
                         new StorageShard.Setup(
                                 SELF,
-                                List.of(SELF),
+                                List.of(SELF, PEER),
                                 0,
                                 1,
                                 Timing.DEFAULT,
@@ -345,6 +359,139 @@ class ShardRunnerTest {
                 .filteredOn(envelope -> envelope.to().equals(other))
                 .map(envelope -> envelope.message().addressee())
                 .containsExactlyElementsOf(groups);
+    }
+
+    private void fromPeer(Message message, int wireBytes) {
+        runner.deliver(
+                new Envelope(Address.storage(PEER), Address.storage(SELF), message), wireBytes);
+    }
+
+    /** Hosts a replica whose leader has committed and cut the first entry. */
+    private LogEntry follow() throws InterruptedException {
+        Ballot led = new Ballot(1, PEER);
+        LogEntry first = new LogEntry(1, led, LogEntry.Kind.BALLOT_START, new byte[0]);
+        List<Member> members =
+                List.of(
+                        new Member(PEER, Member.Role.STORAGE),
+                        new Member(SELF, Member.Role.STORAGE));
+        fromPeer(
+                new Message.HostReplica(1, new ReplicaDescriptor(GROUP, 1, KeyRange.ALL, members)),
+                0);
+        fromPeer(
+                new Message.Replication(
+                        GROUP,
+                        new GroupMessage.Accept(led, 0, Ballot.NONE, List.of(first), 1, 1, 1)),
+                0);
+        settle();
+        return first;
+    }
+
+    private ReplicaStatus status() throws Exception {
+        return runner.status().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS).getFirst();
+    }
+
+    @Test
+    void noLogIsCutAboveWhatTheChangeLogHasFlushed() throws Exception {
+        runner.keepInLog(GROUP, follow());
+        runner.onFlushed(Map.of(GROUP.value(), 1L));
+        assertThat(status().baseLsn()).isZero();
+
+        CompletableFuture<Boolean> flushed = new CompletableFuture<>();
+        runner.flushLog(() -> flushed.complete(node.changes.isFlushed() && loop.inLoop()));
+        assertThat(flushed.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+        runner.onFlushed(Map.of(GROUP.value(), 1L));
+        assertThat(status().baseLsn()).isOne();
+    }
+
+    @Test
+    void aStoreThatIsLostIsReplacedByOneThatKnowsItsReplicasToBeVoid() throws Exception {
+        SlowDisk damaged = new SlowDisk();
+        damaged.damage = new CorruptStoreException("a block");
+        damaged.flushes.release(1_000);
+        node.storeLoop =
+                new StoreLoop(
+                        "store",
+                        StoreLoopTest.stores(damaged, node.changes),
+                        node,
+                        failure::complete);
+        follow();
+        CompletableFuture<Boolean> isVoid = new CompletableFuture<>();
+
+        runner.flushStore(() ->
+                isVoid.complete(
+                        StorePosition.VOID.equals(damaged.appliedPositions().get(GROUP.value()))));
+        node.storeLoop.start();
+
+        assertThat(isVoid.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+        assertThat(status().whole()).isFalse();
+    }
+
+    @Test
+    void whatIsNotInMemoryIsReadFromTheDiskAndToldOnTheLoop() throws Exception {
+        SlowDisk cold = new SlowDisk();
+        cold.write(List.of(BATCH));
+        cold.isCold = true;
+        node.read = cold;
+        CompletableFuture<Boolean> found = new CompletableFuture<>();
+
+        runner.readStore(
+                KEY,
+                value -> found.complete(Arrays.equals(value, VALUE) && loop.inLoop()),
+                _ -> {});
+
+        assertThat(found.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void heartbeatsAreAnsweredHoweverManyBytesWait() throws Exception {
+        settle();
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        loop.execute(goOn::join);
+        runner.deliver(call(1), (int) EventLoop.OFFERED_BYTES_MAX);
+
+        fromPeer(new Message.BetweenNodes(new NodeMessage.Heartbeat(1, 1, 0, List.of())), 100);
+        goOn.complete(null);
+        settle();
+
+        assertThat(sent)
+                .anyMatch(envelope ->
+                        envelope.message()
+                                instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer _));
+    }
+
+    @Test
+    void theShardLearnsThatItsStoreIsBehind() {
+        StoreWrite large = new StoreWrite.Put(KEY, new byte[1 << 20]);
+        for (int lsn = 1; lsn <= 128; lsn++) {
+            assertThat(runner.storeKeepsUp()).isTrue();
+            runner.applyToStore(new StoreBatch(GROUP.value(), lsn, List.of(large), List.of()));
+        }
+
+        assertThat(runner.storeKeepsUp()).isFalse();
+        assertThat(runner.storeBehindNanos()).isPositive();
+    }
+
+    @Test
+    void aFileThatCannotBeWrittenIsSaidToHaveFailedUnlessItWasDiscarded() throws Exception {
+        Queue<String> told = new ConcurrentLinkedQueue<>();
+        IncomingFile file = runner.newStoreFile(() -> told.add("failed"));
+
+        file.append(BATCH.writes(), () -> told.add("appended"));
+        file.append(BATCH.writes(), () -> told.add("out of order"));
+        file.discard();
+        file.finish(() -> told.add("finished"));
+        settle();
+
+        assertThat(told).containsExactly("appended", "failed");
+    }
+
+    @Test
+    void aViewThatIsClosedHoldsTheStoreNoLonger() {
+        SnapshotView view = runner.viewStore();
+
+        view.close();
+
+        assertThatThrownBy(() -> view.position(GROUP)).isInstanceOf(IllegalStateException.class);
     }
 
     private static Envelope call(long id) {

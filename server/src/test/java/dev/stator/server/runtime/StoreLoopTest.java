@@ -18,30 +18,28 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.SimulatedDisk;
 import dev.stator.storage.store.CorruptStoreException;
-import dev.stator.storage.store.ItemVisitor;
-import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
+import dev.stator.storage.store.StoreException;
 import dev.stator.storage.store.StoreFile;
-import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreLoopTest {
     private static final long GROUP = 7;
@@ -56,6 +54,7 @@ class StoreLoopTest {
     private final BlockingQueue<String> news = new LinkedBlockingQueue<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private volatile boolean hasRoom = true;
+    private volatile int shards = 1;
     private final StoreLoop loop = loop(store, StoreLoop.GATHER_NANOS_MAX);
 
     /** An empty change log in memory. */
@@ -121,7 +120,7 @@ class StoreLoopTest {
                     @Override
                     public int storeLost() {
                         news.add("lost");
-                        return 1;
+                        return shards;
                     }
                 },
                 failure::complete);
@@ -392,6 +391,213 @@ class StoreLoopTest {
         assertThat(failure).isNotDone();
     }
 
+    private static StoreBatch row(long lsn, int key, byte[] value) {
+        return new StoreBatch(
+                GROUP, lsn, List.of(new StoreWrite.Put(new byte[] {(byte) key}, value)), List.of());
+    }
+
+    private void awaitNews(String told) {
+        await().pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> news.contains(told));
+    }
+
+    private StoreFile file() throws IOException {
+        StoreFile file = store.newFile();
+        file.append(List.of(new StoreWrite.Put(KEY, new byte[] {9})));
+        file.finish();
+        return file;
+    }
+
+    @Test
+    void aFileIsIngestedAfterWhatWasGivenBeforeIt() throws Exception {
+        give(1, new byte[] {1});
+        loop.ingest(file());
+        loop.apply(0, row(2, 2, KEY));
+        loop.hasten(Urgency.NOW);
+
+        awaitNews("applied 2");
+        assertThat(store.get(KEY)).containsExactly(9);
+    }
+
+    @Test
+    void aChildIsToldToBeAppliedWithItsParent() throws Exception {
+        StoreBatch parent = new StoreBatch(GROUP + 1, 9, List.of(), List.of());
+
+        loop.apply(0, parent.splitting(row(4, 1, KEY)));
+
+        assertThat(next()).isEqualTo("applied 4");
+    }
+
+    @Test
+    void aWriteIsOfBoundedSizeAndClosingMakesAsManyAsItTakes() {
+        StoreLoop waiting = loop(new SlowDisk(), 0);
+        waiting.apply(0, row(1, 1, LARGE));
+        waiting.apply(0, row(2, 2, KEY));
+
+        waiting.close();
+
+        assertThat(news).containsExactly("applied 1", "applied 2");
+    }
+
+    @Test
+    void closingFlushesTheChangeLog() {
+        ChangeLog changes = changes();
+        StoreLoop waiting = loop(new SlowDisk(), 0, changes);
+        waiting.log(new GroupId(GROUP), ENTRY);
+
+        waiting.close();
+
+        assertThat(changes.isFlushed()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"26, 26", "48, 1"})
+    void eitherWhatIsWrittenOrWhatTheLogHoldsBringsOneFlushAbout(int mebibytes, int keys)
+            throws Exception {
+        SlowDisk other = new SlowDisk();
+        other.flushes.release(1_000);
+        byte[] value = new byte[1 << 20];
+        try (StoreLoop busy = loop(other, 0)) {
+            for (int lsn = 1; lsn <= mebibytes; lsn++) {
+                busy.apply(0, row(lsn, lsn % keys, value));
+            }
+            busy.start();
+            awaitNews("flushed " + mebibytes);
+
+            give(busy, 99, KEY);
+            awaitNews("applied 99");
+        }
+        assertThat(other.begun.availablePermits()).as("flushes").isOne();
+    }
+
+    @Test
+    void whereTheOldChangesOfAHostedGroupEndedStaysKnown() throws Exception {
+        ChangeLog changes = changes();
+        changes.give(new GroupId(GROUP), ENTRY, 0);
+        changes.give(new GroupId(GROUP + 1), ENTRY, 0);
+        SlowDisk other = new SlowDisk();
+        other.flushes.release();
+        try (StoreLoop tidying = loop(other, 0, changes)) {
+            give(tidying, 1, KEY);
+            tidying.flush(() -> {});
+            tidying.start();
+            other.begun.acquire();
+        }
+
+        assertThat(changes.lastLsns()).containsOnlyKeys(GROUP);
+    }
+
+    @Test
+    void theBacklogIsFlushedWithTheChangeLog() throws Exception {
+        StoreLoop.Stores stores = stores(new SlowDisk(), changes());
+        stores.backlog().keep(new GroupId(GROUP), List.of(ENTRY), 0);
+        try (StoreLoop other = loop(stores, 0)) {
+            other.flushChanges(() -> news.add("in files: " + (stores.backlog().sizeBytes() > 0)));
+
+            assertThat(next()).isEqualTo("in files: true");
+        }
+    }
+
+    /** A write meets damage. */
+    private void loseStore() throws InterruptedException {
+        store.damagedForWrites = true;
+        apply(1);
+        assertThat(next()).isEqualTo("lost");
+    }
+
+    @Test
+    void aNewStoreGetsOnlyWhatEachShardGaveSinceItKnewOfTheLoss() throws Exception {
+        shards = 2;
+        for (int loss = 1; loss <= 2; loss++) {
+            loseStore();
+
+            loop.apply(0, row(2, 2, KEY));
+            loop.giveUp(0, () -> {});
+            loop.apply(1, row(3, 3, KEY));
+            loop.ingest(file());
+            loop.giveUp(1, () -> loop.apply(1, row(4, 4, KEY)));
+            loop.hasten(Urgency.NOW);
+
+            assertThat(next()).isEqualTo("applied 4");
+            List<Byte> keys = new ArrayList<>();
+            store.scan(new StoreRange(new byte[0], new byte[] {9}), (key, _) -> keys.add(key[0]));
+            assertThat(keys).containsExactly((byte) 4);
+            assertThat(loop.behindNanos()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatWaitedForADamagedStoreIsNeitherWrittenNorTold(boolean foundByAFile) throws Exception {
+        SlowDisk other = new SlowDisk();
+        other.damagedForWrites = foundByAFile;
+        other.damage = new CorruptStoreException("a block");
+        try (StoreLoop patient = loop(other, Long.MAX_VALUE / 4)) {
+            patient.start();
+            if (foundByAFile) {
+                patient.ingest(file());
+            } else {
+                patient.flush(() -> {});
+                other.begun.acquire();
+            }
+            patient.apply(1, row(1, 1, KEY));
+            other.flushes.release(1_000);
+            assertThat(next()).isEqualTo("lost");
+
+            patient.giveUp(0, () -> patient.apply(0, row(2, 2, KEY)));
+            patient.hasten(Urgency.NOW);
+
+            assertThat(next()).isEqualTo("applied 2");
+            assertThat(other.get(KEY)).isNull();
+        }
+        assertThat(news).doesNotContain("applied 1");
+    }
+
+    @Test
+    void aFlushOfAStoreThatWasLostMeanwhileIsNotTold() throws Exception {
+        apply(5);
+        flush("asked");
+        assertThat(next()).isEqualTo("applied 5");
+        store.begun.acquire();
+        loseStore();
+
+        loop.giveUp(0, () -> apply(2));
+        store.flushes.release(2);
+
+        assertThat(next()).isEqualTo("applied 2");
+        assertThat(next()).isEqualTo("flushed 2");
+        assertThat(next()).isEqualTo("asked");
+    }
+
+    @Test
+    void aStoreThatIsDamagedAgainAndAgainStopsTheNode() throws Exception {
+        for (int loss = 1; loss <= 3; loss++) {
+            loseStore();
+            loop.giveUp(0, () -> apply(2));
+            assertThat(next()).isEqualTo("applied 2");
+        }
+        loseStore();
+        loop.giveUp(0, () -> {});
+
+        assertThat(failure.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(StoreException.class);
+    }
+
+    @Test
+    void theFilesOfADamagedStoreAreKeptUntilNoReplicaIsVoid() throws Exception {
+        store.flushes.release(1_000);
+        store.replaced = true;
+        loop.apply(0, StorePosition.voiding(new GroupId(GROUP)));
+        loop.apply(0, new StoreBatch(GROUP + 1, 1, List.of(), List.of()));
+        loop.flush(() -> news.add("kept: " + store.replaced));
+        awaitNews("kept: true");
+
+        apply(1);
+        loop.flush(() -> news.add("kept: " + store.replaced));
+
+        awaitNews("kept: false");
+    }
+
     @Test
     void closingWaitsForTheFlushUnderWay() throws Exception {
         apply(1);
@@ -406,100 +612,5 @@ class StoreLoopTest {
         closing.join();
         assertThat(store.closed).isTrue();
         assertThat(store.closedWhileFlushing).isFalse();
-    }
-
-    /** A store whose flushes end when they are let. */
-    private static final class SlowDisk implements PartitionStore {
-        private volatile MemoryPartitionStore memory = new MemoryPartitionStore();
-        final AtomicInteger replacements = new AtomicInteger();
-        volatile @Nullable CorruptStoreException damage;
-        final Semaphore begun = new Semaphore(0);
-        final Semaphore flushes = new Semaphore(0);
-        final Semaphore stands = new Semaphore(1);
-        final AtomicInteger writes = new AtomicInteger();
-        volatile boolean broken;
-        volatile boolean flushing;
-        volatile boolean closed;
-        volatile boolean closedWhileFlushing;
-
-        @Override
-        public SortedMap<Long, StorePosition> flush() throws IOException {
-            flushing = true;
-            SortedMap<Long, StorePosition> flushed = memory.flush();
-            begun.release();
-            flushes.acquireUninterruptibly();
-            flushing = false;
-            if (broken) {
-                throw new IOException("the disk is full");
-            }
-            CorruptStoreException found = damage;
-            if (found != null) {
-                throw found;
-            }
-            return flushed;
-        }
-
-        @Override
-        public void replace(IOException found) {
-            assertThat(found).isSameAs(damage);
-            damage = null;
-            memory = new MemoryPartitionStore();
-            replacements.incrementAndGet();
-        }
-
-        @Override
-        public void close() throws IOException {
-            closedWhileFlushing = flushing;
-            closed = true;
-            memory.close();
-        }
-
-        @Override
-        public void write(List<StoreBatch> written) {
-            stands.acquireUninterruptibly();
-            written.forEach(batch -> writes.addAndGet(batch.writes().size()));
-            memory.write(written);
-            stands.release();
-        }
-
-        @Override
-        public MemoryRead getFromMemory(byte[] key) throws IOException {
-            return memory.getFromMemory(key);
-        }
-
-        @Override
-        public StoreView view() {
-            return memory.view();
-        }
-
-        @Override
-        public SortedMap<Long, StorePosition> appliedPositions() {
-            return memory.appliedPositions();
-        }
-
-        @Override
-        public StoreFile newFile() {
-            return memory.newFile();
-        }
-
-        @Override
-        public void ingest(StoreFile file) throws IOException {
-            memory.ingest(file);
-        }
-
-        @Override
-        public byte @Nullable [] get(byte[] key) throws IOException {
-            return memory.get(key);
-        }
-
-        @Override
-        public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
-            memory.scan(range, visitor);
-        }
-
-        @Override
-        public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
-            memory.scanReverse(range, visitor);
-        }
     }
 }
