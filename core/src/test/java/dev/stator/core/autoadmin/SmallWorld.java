@@ -103,7 +103,7 @@ final class SmallWorld {
         private AutoAdmin newAdmin() {
             return new AutoAdmin(
                     Address.admin(node),
-                    SampleTables.NODES,
+                    founders,
                     new AutoAdmin.Periods(
                             RouterLimits.CACHES_ELSEWHERE_NANOS,
                             streamPeriods,
@@ -154,6 +154,9 @@ final class SmallWorld {
 
     private final AutoAdmin.StreamPeriods streamPeriods;
     final DefinedPartitions partitions = new DefinedPartitions();
+
+    /** For auto-admins that start from now on. */
+    List<ClusterNode> founders = SampleTables.NODES;
 
     /** What all nodes offer, and what an auto-admin last said to be in force. */
     int offeredLevel = FeatureLevel.HIGHEST;

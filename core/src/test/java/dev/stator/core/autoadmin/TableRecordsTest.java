@@ -212,6 +212,26 @@ class TableRecordsTest {
         assertStored(after);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.FIRST, FeatureLevel.STREAMS})
+    void aDeposedAutoAdminDoesNotLowerTheLevel(int level) {
+        Admin successor = new Admin().loaded();
+        if (level > FeatureLevel.FIRST) {
+            successor.records.raise(level, _ -> {});
+            successor.finish();
+        }
+        Admin deposed = new Admin().loaded();
+        successor.records.raise(FeatureLevel.HIGHEST, _ -> {});
+        successor.finish();
+
+        deposed.records.raise(FeatureLevel.PLACEMENT, deposed.commits::add);
+        deposed.finish();
+
+        assertThat(deposed.commits).containsExactly(Commit.CONFLICT);
+        assertThat(deposed.records.level()).isEqualTo(level);
+        assertThat(new Admin().loaded().records.level()).isEqualTo(FeatureLevel.HIGHEST);
+    }
+
     @Test
     void aChangeThatConcernsNoPartitionIsOneWrite() {
         Admin admin = withTable(600);

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitMessage.FindingsTold;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
+import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
@@ -26,7 +30,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the leader of a partition waits for before it proposes a split. */
 class SplitOrdersTest extends ServingFixture {
@@ -140,5 +147,18 @@ class SplitOrdersTest extends ServingFixture {
 
         indexIsAt(FeedPosition.START.withLsn(lastLsn()));
         assertThat(isSplitProposed()).isTrue();
+    }
+
+    /** An auto-admin of the level before cannot read them. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.SPLITS - 1, FeatureLevel.SPLITS})
+    void findingsAreToldFromTheLevelOfSplitsOn(int level) {
+        effects.featureLevel = level;
+        shard.reports().found(new Finding(GROUP, 0, 0, Verdict.SPLIT_FOR_SIZE, Optional.empty()));
+
+        shard.onTick(TimeUnit.MINUTES.toNanos(1));
+
+        assertThat(effects.sent.stream().anyMatch(sent -> sent.message() instanceof FindingsTold))
+                .isEqualTo(level >= FeatureLevel.SPLITS);
     }
 }
