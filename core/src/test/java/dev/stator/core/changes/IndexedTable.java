@@ -101,6 +101,9 @@ final class IndexedTable {
 
     int repairsBegun;
 
+    /** All answers come from the first. */
+    List<NodeId> otherMembers = List.of(OTHER_MEMBER);
+
     private long lastGroup = 1;
     private long lastTable = TABLE_ID;
     long lastCall;
@@ -176,6 +179,13 @@ final class IndexedTable {
 
     void drop() {
         define(List.of());
+    }
+
+    /** For the next definition. */
+    void placeIndex(List<PartitionDescriptor> partitions) {
+        index =
+                index.withPlacement(
+                        new SecondaryIndex.Placement(index.placement().id(), partitions));
     }
 
     /** The next index to be defined is another one, of the name of the attribute that it is by. */
@@ -263,7 +273,7 @@ final class IndexedTable {
         write(PlacementKey.of(new AttributeValue.S(pk)), new PartitionRequest.Change.Delete());
     }
 
-    private void write(PlacementKey key, PartitionRequest.Change change) {
+    void write(PlacementKey key, PartitionRequest.Change change) {
         Replica leader = table.leader();
         leader.partition.handle(
                 new Writer(),

@@ -3,14 +3,24 @@ package dev.stator.core.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.changes.IndexedTable.Envelope;
+import dev.stator.core.metadata.Members;
+import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.model.Item;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a propagator feeds an index, step by step; see {@link IndexedTable}. */
 class PropagatorTest {
@@ -398,6 +408,177 @@ class PropagatorTest {
         assertThat(leader.lacksBytes).as("it does not know any more").isZero();
     }
 
+    enum Source {
+        MEMORY,
+        ROWS,
+        FILES,
+        ITEMS
+    }
+
+    /** No log takes an entry of any size. */
+    @ParameterizedTest
+    @EnumSource
+    void aPieceEndsWithTheChangeThatFillsItsPage(Source source) {
+        String note = "x".repeat(FeedHost.PAGE_BYTES / 2);
+        table.recordsInLog = source == Source.FILES;
+        if (source != Source.ITEMS) {
+            table.define(IndexStatus.ACTIVE);
+        }
+        for (int i = 0; i < 9; i++) {
+            table.put(IndexedTable.item("k" + i, LOW, note));
+        }
+        table.commit();
+        if (source == Source.ITEMS) {
+            table.define(IndexStatus.CREATING);
+        } else if (source != Source.MEMORY) {
+            table.table.leader().cutLog();
+        }
+
+        while (!table.wire.isEmpty()) {
+            assertThat(table.pieces())
+                    .map(piece -> ((TakeChanges) piece.message()).command().size())
+                    .allMatch(bytes -> bytes < 3 * note.length());
+            table.deliver(table.wire.getFirst());
+            table.commit();
+        }
+
+        assertThat(table.indexed()).hasSize(9);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROWS", "ITEMS"})
+    void nothingIsLeftOutBehindAPageThatIsFullOfSmallOnes(Source source) {
+        if (source == Source.ROWS) {
+            table.define(IndexStatus.ACTIVE);
+        }
+        for (int i = 0; i < 1_100; i++) {
+            table.put("k" + i, LOW);
+        }
+        table.commit();
+        table.table.leader().cutLog();
+        table.define(source == Source.ROWS ? IndexStatus.ACTIVE : IndexStatus.CREATING);
+
+        table.settle();
+
+        assertThat(table.indexed()).hasSize(1_100);
+    }
+
+    /** Else a second's worth of records could throttle the table. */
+    @Test
+    void manyRecordsAreTrimmedWithoutWaiting() {
+        defineActive();
+        table.put("first", LOW);
+        table.step();
+        table.commit();
+        for (int i = 0; i <= 2 * Propagator.TRIM_BYTES / BIG_CHARS; i++) {
+            table.put(IndexedTable.item("k" + i, LOW, "x".repeat(BIG_CHARS)));
+        }
+
+        table.step();
+
+        assertThat(table.table.leader().records().bytes()).isLessThan(Propagator.TRIM_BYTES);
+    }
+
+    @Test
+    void aReplicaAsksForTicksUntilItsRecordsAreTrimmed() {
+        defineActive();
+        Replica leader = table.table.leader();
+        for (String color : List.of(LOW, HIGH)) {
+            table.put("k", color);
+            table.step();
+        }
+        assertThat(leader.records().bytes()).isPositive();
+        assertThat(leader.propagator.advance()).isTrue();
+
+        table.settle();
+        assertThat(leader.propagator.advance()).isFalse();
+    }
+
+    @Test
+    void aFeedFollowsItsIndexToOtherNodes() {
+        defineActive();
+        NodeId successor = new NodeId(0xD, 4);
+        var members = List.of(Members.describe(new Member(successor, Member.Role.STORAGE)));
+        table.placeIndex(
+                table.index().placement().partitions().stream()
+                        .map(each ->
+                                new PartitionDescriptor(
+                                        each.partitionId(), each.range(), each.groupId(), members))
+                        .toList());
+        table.define(IndexStatus.ACTIVE);
+        table.asked.clear();
+
+        table.put("k", LOW);
+        table.settle();
+
+        assertThat(table.asked).containsOnly(successor);
+    }
+
+    @Test
+    void everyPartitionOfAnIndexThatWasSplitIsAskedWhereItIs() {
+        defineActive();
+        table.placeIndex(SampleTables.active("index", 7, 3).partitions());
+
+        table.define(IndexStatus.ACTIVE);
+
+        assertThat(table.wire)
+                .map(sent -> ((TakeChanges) sent.message()).group().value())
+                .containsExactly(700L, 701L, 702L);
+    }
+
+    /** A replica without records is not given ticks, and its log is cut meanwhile. */
+    @Test
+    void entriesFromBeforeTheOnlyRecordAreNotLookedFor() {
+        table.recordsInLog = true;
+        defineActive();
+        table.put("k", LOW);
+        table.settle();
+        Replica leader = table.table.leader();
+        table.put("k", LOW);
+        leader.takeNext();
+        leader.store();
+        table.loseRecords();
+
+        table.put("k", HIGH);
+        table.settle();
+
+        assertThat(table.repairsBegun).isZero();
+        checkSame();
+    }
+
+    @Test
+    void anIndexIsToldOfAChangeThatConcernsNoOtherOne() {
+        table.defineWithSecond(IndexedTable.NOTE);
+        table.put(IndexedTable.item("k", "", "n"));
+        table.commit();
+
+        assertThat(table.table.leader().records().bytes()).isPositive();
+    }
+
+    /** A split waits for that. */
+    @Test
+    void whatIsUntakenIsWhatTheSlowestIndexLacks() {
+        long second =
+                table.defineWithSecond(IndexedTable.NOTE)
+                        .placement()
+                        .partitions()
+                        .getFirst()
+                        .groupId();
+        Propagator propagator = table.table.leader().propagator;
+        table.put(IndexedTable.item("k", LOW, "n"));
+        for (int i = 0; i < 10; i++) {
+            table.commit();
+            table.wire.removeIf(envelope ->
+                    envelope.message() instanceof TakeChanges piece
+                            && piece.group().value() == second);
+            List.copyOf(table.wire).forEach(table::deliver);
+        }
+
+        assertThat(table.indexed()).hasSize(1);
+        assertThat(propagator.untakenBytes()).isPositive();
+        assertThat(propagator.knowsPositions()).isFalse();
+    }
+
     // ---- Backfill
 
     @Test
@@ -413,6 +594,72 @@ class PropagatorTest {
         assertThat(table.indexed()).hasSize(10);
         assertThat(table.table.leader().propagator.backfilled())
                 .containsExactly(table.index().placement().id());
+    }
+
+    /** As with binary sort keys of which one is the other and a zero. */
+    @Test
+    void aPageBeginsWithTheVeryNextKey() {
+        PlacementKey key = PlacementKey.atHash(1);
+        for (int i = 0; i < 3; i++, key = key.next()) {
+            Item item = IndexedTable.item("k" + i, LOW, "x".repeat(BIG_CHARS));
+            table.write(key, new PartitionRequest.Change.Put(item));
+        }
+        table.define(IndexStatus.CREATING);
+        table.settle();
+
+        assertThat(table.indexed()).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theNextLeaderFillsInFromWhereThePartitionIsThatHasLeast(int ahead) {
+        for (int i = 0; i < 6; i++) {
+            table.put(IndexedTable.item("k" + i, ahead == 0 ? HIGH : LOW, "x".repeat(BIG_CHARS)));
+        }
+        table.define(IndexStatus.CREATING);
+        askOnly();
+        table.pieces().stream()
+                .filter(piece -> isFor(piece, table.target(ahead)))
+                .forEach(table::deliver);
+        table.commit();
+        table.wire.clear();
+
+        electSource();
+        table.settle();
+
+        checkSame();
+    }
+
+    /** It does not know how new the items were that the index was given. */
+    @Test
+    void forTheNextLeaderAnIndexIsBackfilledOnceItHasTheRecordsSoFar() {
+        table.define(IndexStatus.CREATING);
+        table.settle();
+        table.put("k", LOW);
+        table.commit();
+        table.wire.clear();
+
+        electSource();
+        askOnly();
+
+        assertThat(table.table.leader().propagator.backfilled()).isEmpty();
+        table.settle();
+        assertThat(table.table.leader().propagator.backfilled()).hasSize(1);
+    }
+
+    @Test
+    void itemsThatWereReadInAnEarlierTermAreNotSent() {
+        table.put("k", LOW);
+        table.define(IndexStatus.CREATING);
+        List.copyOf(table.wire).forEach(table::deliver);
+        List.copyOf(table.wire).forEach(table::deliver);
+        Replica leader = table.table.leader();
+        assertThat(leader.scans).hasSize(1);
+
+        leader.stopLeading();
+        leader.completeScans();
+
+        assertThat(table.wire).isEmpty();
     }
 
     @Test

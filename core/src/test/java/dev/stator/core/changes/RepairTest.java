@@ -3,11 +3,20 @@ package dev.stator.core.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.changes.IndexedTable.Envelope;
+import dev.stator.core.changes.IndexedTable.Group;
+import dev.stator.core.format.Command;
+import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.IndexMessage;
+import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.TableId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +132,55 @@ class RepairTest {
 
         assertThat(table.nowNanos - sinceNanos).isGreaterThanOrEqualTo(RecordFinder.ASK_NANOS_MAX);
         assertWhole(1);
+    }
+
+    @Test
+    void oneMemberThatLacksThemDoesNotSpeakForAnother() {
+        table.otherMembers = List.of(IndexedTable.OTHER_MEMBER, SampleTables.NODE_B);
+        table.loseRecords();
+        stepWithout(_ -> false);
+        assertThat(table.repairsBegun).isZero();
+
+        table.othersKeepAfterLsn = 0;
+        assertWhole(0);
+    }
+
+    @Test
+    void whereAllMembersLackThemNobodyIsWaitedFor() {
+        table.loseRecords();
+        stepWithout(_ -> false);
+        assertThat(table.repairsBegun).isEqualTo(1);
+    }
+
+    @Test
+    void anIndexInRepairDoesNotCountAsFilled() {
+        table.loseRecords();
+        for (int i = 0; i < 200; i++) {
+            step();
+            if (leader().propagator.repairs()) {
+                assertThat(leader().propagator.backfilled()).isEmpty();
+            }
+        }
+        assertWhole(1);
+    }
+
+    /** The items of other partitions of the table are not in this store. */
+    @Test
+    void aSweepDeletesTheEntriesOfItsOwnKeysOnly() {
+        KeySchema key = SampleTables.wanted("t").key();
+        KeyRange lower = KeyRange.segment(0, 2);
+        IndexedTable.Group empty =
+                table.new Group(99, IndexedTable.TABLE_ID, lower, Optional.empty());
+        empty.elect();
+        Collection<Item> listed = table.indexed().values();
+        List<Command.Change> deletes = new ArrayList<>();
+
+        new Sweep(empty.leader(), key, new IndexEntries(key, table.index()))
+                .check(listed.iterator(), deletes::addAll);
+        empty.leader().completeScans();
+
+        long own = listed.stream().map(key::placementKey).filter(lower::contains).count();
+        assertThat(deletes).hasSize((int) own).hasSizeBetween(1, ITEMS - 1);
     }
 
     @Test

@@ -244,7 +244,7 @@ final class Replica implements PartitionHost, FeedHost {
 
     @Override
     public List<NodeId> otherMembers() {
-        return List.of(IndexedTable.OTHER_MEMBER);
+        return all.otherMembers;
     }
 
     @Override
