@@ -26,6 +26,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.replication.GroupId;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,8 +45,8 @@ class ShardRollOverTest {
 
     private final SmallWorld world = new SmallWorld(1, PERIODS);
 
-    private static CreateTable creation() {
-        TableDescriptor table = wanted(TABLE);
+    private static CreateTable creation(String name) {
+        TableDescriptor table = wanted(name);
         TableSettings.Stream stream =
                 new TableSettings.Stream(true, StreamViewType.NEW_IMAGE, LABEL);
         return new CreateTable(table.withSettings(table.settings().withStream(stream)));
@@ -54,7 +55,7 @@ class ShardRollOverTest {
     private void begin() {
         world.lead(NODE_A);
         world.run(500);
-        assertThat(world.ask(creation())).isInstanceOf(AdminResponse.Table.class);
+        assertThat(world.ask(creation(TABLE))).isInstanceOf(AdminResponse.Table.class);
     }
 
     private static StreamDescriptor described(SmallWorld world) {
@@ -170,10 +171,53 @@ class ShardRollOverTest {
         SmallWorld hasty = new SmallWorld(1, new AutoAdmin.StreamPeriods(100_000_000, 1_000));
         hasty.lead(NODE_A);
         hasty.run(500);
-        hasty.ask(creation());
+        hasty.ask(creation(TABLE));
         hasty.run(2_000 * ShardRollOver.SHARDS_MAX);
         assertThat(described(hasty).bounds())
                 .allMatch(line -> line.openings().size() == ShardRollOver.SHARDS_MAX);
+    }
+
+    private Stream<GroupId> askedToEnd() {
+        return world.transmitted.stream()
+                .flatMap(sent ->
+                        sent.message() instanceof EndShard end
+                                ? Stream.of(end.group())
+                                : Stream.empty())
+                .distinct();
+    }
+
+    /** Else such partitions would in the end take the turns of all others. */
+    @Test
+    void aPartitionIsAskedNoMoreOnceItsStreamIsDisabled() {
+        begin();
+        world.isLost = sent -> sent.message() instanceof EndShard;
+        world.run(SHARD_MILLIS + LATE_MILLIS);
+        assertThat(askedToEnd()).isNotEmpty();
+        world.ask(new UpdateTable(ACCOUNT, TABLE, new TableChange.StreamSetting(Optional.empty())));
+        world.run(LATE_MILLIS);
+
+        world.transmitted.clear();
+        world.run(LATE_MILLIS);
+
+        assertThat(askedToEnd()).isEmpty();
+    }
+
+    @Test
+    void manyPartitionsTakeTurns() {
+        begin();
+        while (world.host(NODE_A).held.size() <= ShardRollOver.ASKED_MAX) {
+            world.ask(creation("more" + world.store.tables().size()));
+        }
+        world.isLost = sent -> sent.message() instanceof EndShard;
+        world.run(SHARD_MILLIS + LATE_MILLIS);
+        assertThat(askedToEnd()).hasSize(ShardRollOver.ASKED_MAX);
+
+        world.isLost = _ -> false;
+        world.run(2 * LATE_MILLIS);
+
+        assertThat(world.store.tables())
+                .flatMap(record -> record.streams().getFirst().bounds())
+                .allMatch(line -> line.openings().size() == 2);
     }
 
     /** Whatever is lost on the way, the record has each end that a partition has made. */
@@ -206,7 +250,7 @@ class ShardRollOverTest {
     private static long live(SmallWorld world) {
         world.lead(NODE_A);
         world.run(200);
-        world.ask(creation());
+        world.ask(creation(TABLE));
         world.run(SHARD_MILLIS - 2_000);
         long before = world.messagesDelivered();
         world.run(2_000 + LATE_MILLIS);

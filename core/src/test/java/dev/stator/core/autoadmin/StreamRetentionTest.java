@@ -14,7 +14,9 @@ import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.Item;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableSettings;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Many tables that were dropped, and had streams. */
@@ -24,15 +26,18 @@ class StreamRetentionTest {
 
     private final SmallWorld world = new SmallWorld(1, RETENTION_MILLIS);
 
-    private void drop(int id, long endedAtMillis) {
-        TableSettings.Stream stream =
-                new TableSettings.Stream(false, StreamViewType.NEW_IMAGE, "label");
-        StreamRecord ended =
-                new StreamRecord(
-                        stream,
-                        1,
-                        endedAtMillis,
-                        List.of(ShardLine.first(new StreamBounds("label", 1, 2), 1)));
+    /** It had a stream for each of these times. */
+    private void drop(int id, long... endedAtMillis) {
+        List<StreamRecord> streams = new ArrayList<>();
+        for (long millis : endedAtMillis) {
+            String label = "label" + streams.size();
+            streams.add(
+                    new StreamRecord(
+                            new TableSettings.Stream(false, StreamViewType.NEW_IMAGE, label),
+                            1,
+                            millis,
+                            List.of(ShardLine.first(new StreamBounds(label, 1, 2), 1))));
+        }
         world.store.drop(
                 new TableRecord(
                         active("t" + id, id, 1),
@@ -40,17 +45,30 @@ class StreamRetentionTest {
                         List.of(),
                         List.of(),
                         null,
-                        List.of(ended),
+                        streams,
                         true,
                         List.of(),
                         Item.EMPTY));
     }
 
     @Test
+    void aTableIsKeptForADayFromTheEndOfItsLastStream() {
+        long day = TimeUnit.DAYS.toMillis(1);
+        assertThat(AutoAdmin.StreamPeriods.DEFAULT.retentionMillis()).isEqualTo(day);
+        drop(1, 1, SmallWorld.WALL_MILLIS - RETENTION_MILLIS + 2 * LONG_ENOUGH_MILLIS);
+        world.lead(NODE_A);
+
+        world.run(LONG_ENOUGH_MILLIS);
+        assertThat(world.store.dropped()).hasSize(1);
+        world.run(4 * LONG_ENOUGH_MILLIS);
+        assertThat(world.store.dropped()).isEmpty();
+    }
+
+    @Test
     void ofTooManyDroppedTablesThoseGoWhoseStreamsEndedFirst() {
         int tooMany = StreamRetention.MAX_DROPPED + 2;
         for (int id = 1; id <= tooMany; id++) {
-            drop(id, SmallWorld.WALL_MILLIS - id);
+            drop(id, id, SmallWorld.WALL_MILLIS - id);
         }
         world.lead(NODE_A);
         world.run(LONG_ENOUGH_MILLIS);

@@ -364,8 +364,8 @@ final class FakeCluster {
                 PartitionRequest.ReadChanges request,
                 boolean exact,
                 Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
-            questions.add(
-                    () -> then.accept(new Outcome.Served<>(streams.read(partition, request))));
+            questions.add(() ->
+                    then.accept(new Outcome.Served<>(streams.read(partition, request, exact))));
         }
 
         private void begin() {

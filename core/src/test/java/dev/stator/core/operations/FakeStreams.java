@@ -35,6 +35,9 @@ final class FakeStreams {
     /** How often the control plane was asked about a stream. */
     int descriptions;
 
+    /** Of the last read of a shard. */
+    boolean waitsForSilentNodes;
+
     /** The table is new, or was changed. */
     void defined(TableDescriptor table, List<LonePartition> its) {
         TableDefinition definition = TableDefinition.of(table);
@@ -136,7 +139,8 @@ final class FakeStreams {
         return new AdminResponse.StreamNames(more ? names.subList(0, limit) : names, more);
     }
 
-    ToReadChanges read(PartitionDescriptor of, ReadChanges request) {
+    ToReadChanges read(PartitionDescriptor of, ReadChanges request, boolean exact) {
+        waitsForSilentNodes = exact;
         LonePartition partition = partitions.get(of.groupId());
         if (partition == null) {
             throw new AssertionError("no partition " + of);

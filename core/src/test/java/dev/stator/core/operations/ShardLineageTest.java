@@ -19,6 +19,7 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.table.StreamViewType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -214,6 +215,44 @@ class ShardLineageTest {
         assertThat(atEnd)
                 .extracting(this::page)
                 .containsOnly(new GetRecordsResponse(List.of(), Optional.empty()));
+    }
+
+    @Test
+    void onlyWhoBeginsWithTheOldestRecordsOfAStreamDoesWithoutSilentNodes() {
+        String arn = create(1);
+        put();
+        put();
+        put();
+        rollOver();
+        List<Shard> shards = shards(arn);
+
+        GetRecordsResponse first = page(beginningOf(arn, shards.getFirst()));
+        assertThat(cluster.streams.waitsForSilentNodes).isFalse();
+        page(first.nextShardIterator().orElseThrow());
+        assertThat(cluster.streams.waitsForSilentNodes).as("after a record").isTrue();
+        page(beginningOf(arn, shards.getLast()));
+        assertThat(cluster.streams.waitsForSilentNodes).as("after a shard").isTrue();
+    }
+
+    @Test
+    void aNumberOfTheShardBeforeOrBehindIsRefused() {
+        String arn = create(1);
+        put();
+        rollOver();
+        Shard parent = shards(arn).getFirst();
+        Shard child = shards(arn).getLast();
+
+        Map.of(parent, child.startingSequenceNumber(), child, parent.endingSequenceNumber().get())
+                .forEach((shard, number) -> {
+                    var request =
+                            new GetShardIteratorRequest(
+                                    arn,
+                                    shard.shardId(),
+                                    ShardIteratorType.AT_SEQUENCE_NUMBER,
+                                    Optional.of(number),
+                                    OptionalLong.empty());
+                    assertThat(cluster.refuse(request).message()).contains("Invalid Sequence");
+                });
     }
 
     @Test

@@ -371,6 +371,68 @@ class StreamsTest {
     }
 
     @Test
+    void whoHasAPlaceIsToldOfRecordsThatWereLostBehindItAndOfNoOthers() {
+        String arn = create(StreamViewType.KEYS_ONLY);
+        put("a", "1");
+        GetRecordsResponse first = read(iterator(arn, ShardIteratorType.TRIM_HORIZON), 1);
+        Optional<String> number = Optional.of(numbers(first.records()).getFirst());
+        List<String> behind =
+                List.of(
+                        first.nextShardIterator().orElseThrow(),
+                        iterator(arn, ShardIteratorType.LATEST),
+                        iterator(arn, ShardIteratorType.AFTER_SEQUENCE_NUMBER, number));
+        cluster.streams.trim();
+        put("a", "2");
+        cluster.streams.forget();
+        assertThat(behind).allMatch(iterator -> read(iterator, 1).records().size() == 1);
+
+        cluster.streams.trim();
+
+        assertThat(behind)
+                .map(iterator -> cluster.refuse(new GetRecordsRequest(iterator, 1)))
+                .hasOnlyElementsOfType(ApiError.TrimmedDataAccess.class);
+    }
+
+    @Test
+    void aTimeHoldsUntilTheFirstRecordAndNoLonger() {
+        String arn = create(StreamViewType.KEYS_ONLY);
+        GetShardIteratorRequest request =
+                new GetShardIteratorRequest(
+                        arn,
+                        shard(arn).shardId(),
+                        ShardIteratorType.AT_TIMESTAMP,
+                        Optional.empty(),
+                        OptionalLong.of(FakeCluster.NOW_MILLIS + 1_000));
+        String begun = cluster.run(request, GetShardIteratorResponse.class).shardIterator();
+        String next = read(begun, 10).nextShardIterator().orElseThrow();
+        put("a", "early");
+        cluster.streams.pass(1_000);
+        put("a", "in time");
+        cluster.streams.pass(-1_000); // As under a leader whose clock is behind.
+        put("a", "later");
+
+        assertThat(read(next, 10).records())
+                .extracting(record -> record.change().images().keys())
+                .containsExactly(TestItems.item("a", "in time"), TestItems.item("a", "later"));
+    }
+
+    @Test
+    void aClosedShardDoesNotEndWithAPageThatLeavesItsLastRecordOut() {
+        String arn = create(StreamViewType.NEW_IMAGE);
+        for (int i = 0; i < 4; i++) {
+            put("a", "k" + i, "v", "x".repeat(300 * 1_024));
+        }
+        set(Optional.empty());
+        cluster.streams.forget();
+
+        GetRecordsResponse first = read(iterator(arn, ShardIteratorType.TRIM_HORIZON), 1_000);
+        GetRecordsResponse last = read(first.nextShardIterator().orElseThrow(), 1_000);
+
+        assertThat(last.records()).hasSize(1);
+        assertThat(last.nextShardIterator()).isEmpty();
+    }
+
+    @Test
     void anIteratorHoldsForAQuarterOfAnHour() {
         String iterator =
                 iterator(create(StreamViewType.KEYS_ONLY), ShardIteratorType.TRIM_HORIZON);

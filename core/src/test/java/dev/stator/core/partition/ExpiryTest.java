@@ -10,16 +10,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ItemChange;
+import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.Finish;
 import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.PartitionResponse.Got;
+import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.AttributeValue;
+import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.StreamViewType;
+import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableSettings;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,6 +39,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -386,7 +398,234 @@ class ExpiryTest {
         assertThat(leader.partition.expiredItems()).isEqualTo(ExpiredItems.NONE);
     }
 
-    private static dev.stator.replication.GroupId group() {
-        return new dev.stator.replication.GroupId(3);
+    @ParameterizedTest
+    @CsvSource({
+        "2000000000, false",
+        "1999999999, true",
+        "1999999999.5, true",
+        "1842320000, true", // Five years before.
+        "1842319999, false",
+        "1999999999000, false", // Milliseconds.
+        "18446744075709551615, false", // The lower 64 bits are a time that has passed.
+        "-18446744071709551617, false"
+    })
+    void aTimeCountsFromTheNextSecondOnAndForFiveYears(String seconds, boolean isExpired) {
+        Item item =
+                Item.of(
+                        Map.of(
+                                "v",
+                                new AttributeValue.N(new DecimalNumber(new BigDecimal(seconds)))));
+        ExpiryRule rule = new ExpiryRule("v");
+
+        assertThat(rule.isExpired(item, 2_000_000_000)).isEqualTo(isExpired);
+        assertThat(rule.secondsOf(Item.of(Map.of("v", new AttributeValue.S(seconds))))).isZero();
+    }
+
+    @Test
+    void anItemStaysThroughoutTheSecondOfItsTime() {
+        enable(1);
+        leader.call(put("a", nowSeconds()));
+        host.wallClockMillis += 999;
+
+        leader.call(new PartitionRequest.Expire(key("a"), nowSeconds()));
+
+        assertThat(exists("a")).isTrue();
+    }
+
+    @Test
+    void itemsExpireWithoutAStreamAndThroughOtherChangesOfTheTable() {
+        var timeToLive = new TableSettings.TimeToLive(true, "v", 1);
+        table.define(null, timeToLive);
+        run(1);
+        leader.call(put("a", nowSeconds() + 2));
+        table.define(null, timeToLive);
+        run(5);
+
+        assertThat(exists("a")).isFalse();
+    }
+
+    /** A partition need not hear of every version of its table. */
+    @Test
+    void anotherAttributeTakesThePlaceOfTheFirst() {
+        enable(1);
+        leader.call(put("a", nowSeconds() + 3));
+        Item other = Requests.itemBy("b", 0, nowSeconds() + 3);
+        leader.call(Requests.write("b", new Change.Put(other), Optional.empty()));
+        run(1);
+        table.define(STREAM, new TableSettings.TimeToLive(true, "by", 3));
+        run(5);
+
+        assertThat(exists("a")).isTrue();
+        assertThat(exists("b")).isFalse();
+        assertThat(rows()).as("only the state of the search is left").isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPageThatWasReadForAnEarlierAttributeDoesNotEndTheSearch(boolean isProposed) {
+        leader.call(put("a", nowSeconds() + 2));
+        table.define(STREAM, new TableSettings.TimeToLive(true, "by", 1));
+        leader.partition.expireItems(nowNanos);
+        host.completeReads();
+        leader.partition.expireItems(nowNanos);
+        assertThat(host.scans).hasSize(1);
+
+        var schema = leader.partition.tableCatalog().orElseThrow().definition().schema();
+        var timeToLive = new TableSettings.TimeToLive(true, "v", 3);
+        leader.partition.defineTable(9, new TableDefinition(schema, STREAM, timeToLive), () -> {});
+        if (isProposed) {
+            host.completeScans();
+        }
+        leader.applyNext();
+        run(5);
+
+        assertThat(exists("a")).isFalse();
+    }
+
+    @Test
+    void anItemThatWasFoundStaysWhereItsTimeToLiveIsDisabledMeanwhile() {
+        enable(1);
+        leader.call(put("a", nowSeconds() + 2));
+        run(1);
+        findExpired();
+
+        table.define(STREAM, new TableSettings.TimeToLive(false, "v", 2));
+        run(1);
+
+        assertThat(exists("a")).isTrue();
+    }
+
+    /** Three seconds pass; the deletes of what has expired wait for their items. */
+    private void findExpired() {
+        nowNanos += TimeUnit.SECONDS.toNanos(3);
+        host.wallClockMillis += 3_000;
+        leader.partition.expireItems(nowNanos);
+        host.completeScans();
+        assertThat(host.reads).isNotEmpty();
+    }
+
+    @Test
+    void noLookBeginsBeforeTheStoreHasTheLastDeletes() {
+        enable(1);
+        leader.call(put("a", nowSeconds() + 2));
+        run(1);
+        findExpired();
+        host.completeReads();
+        leader.partition.apply(leader.log.getLast());
+        host.storeHastened = 0;
+
+        long idleNanos = leader.partition.expireItems(nowNanos + Expiry.LOOK_EVERY_NANOS);
+
+        assertThat(host.scans).isEmpty();
+        assertThat(host.storeHastened).isPositive();
+        assertThat(idleNanos).isLessThanOrEqualTo(Expiry.LOOK_EVERY_NANOS);
+    }
+
+    @Test
+    void entriesThatWereLostWithALeadershipAreNotWaitedFor() {
+        enable(1);
+        leader.call(put("a", nowSeconds() + 2));
+        leader.call(put("b", nowSeconds() + 6));
+        run(1);
+        findExpired();
+        for (int i = 0; i < 10; i++) {
+            leader.send(put("lost" + i, 0));
+        }
+        host.completeReads();
+        leader.applyNext();
+        leader.partition.stopLeading();
+        leader.log.subList((int) host.storedLsn, leader.log.size()).clear();
+
+        leader.lead();
+        run(5);
+
+        assertThat(exists("b")).isFalse();
+    }
+
+    @Test
+    void whoLeadsAgainFindsWhatWasCommittedMeanwhile() {
+        enable(1);
+        run(3);
+        leader.send(put("a", nowSeconds() - 1_000));
+        host.completeReads();
+        leader.partition.stopLeading();
+        leader.applyAll();
+
+        leader.lead();
+        run(2);
+
+        assertThat(exists("a")).isFalse();
+    }
+
+    @Test
+    void theEarliestOfTheTimesThatWereWrittenCounts() {
+        enable(1);
+        run(3);
+        leader.call(put("a", nowSeconds() - 1_000));
+        leader.call(put("b", nowSeconds() + 1_000));
+        run(2);
+
+        assertThat(exists("a")).isFalse();
+    }
+
+    @Test
+    void aClockThatWasYearsAheadLeavesNothingBehind() {
+        enable(1);
+        leader.call(put("a", nowSeconds() + 5));
+        long aheadMillis = TimeUnit.SECONDS.toMillis(FIVE_YEARS_SECONDS + 100);
+        host.wallClockMillis += aheadMillis;
+        run(2);
+        host.wallClockMillis -= aheadMillis;
+        assertThat(exists("a")).isTrue();
+
+        run(6);
+
+        assertThat(exists("a")).isFalse();
+    }
+
+    /** Nothing else wakes a partition that nobody writes to. */
+    @Test
+    void aLeaderAsksToBeWokenWithinASecondWhateverItWaitsFor() {
+        enable(1);
+        run(1);
+        List<Long> idleNanos = new ArrayList<>();
+        idleNanos.add(leader.partition.expireItems(nowNanos));
+        nowNanos += Expiry.LOOK_EVERY_NANOS;
+        idleNanos.add(leader.partition.expireItems(nowNanos));
+        idleNanos.add(leader.partition.expireItems(nowNanos));
+        host.serves = false;
+        idleNanos.add(leader.partition.expireItems(nowNanos));
+
+        assertThat(idleNanos).allMatch(nanos -> nanos > 0 && nanos <= Expiry.LOOK_EVERY_NANOS);
+    }
+
+    @Test
+    void aParentForgetsWhenTheItemsOfItsChildExpire() {
+        table.define(null, new TableSettings.TimeToLive(true, "v", 1));
+        run(1);
+        for (int i = 0; i < 4 * Expiry.DELETES_MAX; i++) {
+            leader.call(put("k" + i, nowSeconds() + 2));
+        }
+        PlacementKey middle = KeyRange.segment(1, 2).from();
+        var order =
+                new SplitPartition(
+                        group(), new GroupId(23), middle, LeaderFixture.SELF, Optional.empty());
+        var members = List.of(new Member(LeaderFixture.SELF, Member.Role.STORAGE));
+        var group = new SplittingGroup(leader, members, Optional.empty());
+        leader.partition.splitter().advance(order, group, 0);
+        leader.applyAll();
+        leader.partition.splitter().advance(order, group, 0);
+
+        run(5);
+
+        assertThat(rows()).as("only the state of the search is left").isEqualTo(1);
+        assertThat(host.store.keySet())
+                .filteredOn(StoreKey::isItem)
+                .isNotEmpty()
+                .allMatch(key -> StoreKey.placementKey(key).compareTo(middle) >= 0);
+    }
+
+    private static GroupId group() {
+        return new GroupId(3);
     }
 }

@@ -155,6 +155,7 @@ final class ScriptedHost implements PartitionHost {
 
     @Override
     public LogEntry remembered(long lsn) {
+        assertThat(lsn).as("of an entry in memory").isGreaterThan(forgottenLsn);
         return entries.apply(lsn);
     }
 

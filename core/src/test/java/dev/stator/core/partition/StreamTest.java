@@ -15,19 +15,23 @@ import static dev.stator.core.partition.Requests.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StreamEntry;
+import dev.stator.core.format.TableCatalog;
 import dev.stator.core.wire.ItemChange;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.Finish;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.ShardEnded;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
@@ -40,11 +44,15 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a partition tells the stream of its table. */
 class StreamTest {
+    private static final TableSettings.Stream DISABLED =
+            new TableSettings.Stream(false, StreamViewType.NEW_IMAGE, "label");
+
     private final TrackedTable table = new TrackedTable();
     private final LeaderFixture leader = table.leader;
 
@@ -126,7 +134,7 @@ class StreamTest {
         leader.call(put("a", 1));
         table.stream(StreamViewType.NEW_IMAGE);
         leader.call(put("a", 2));
-        table.define(new TableSettings.Stream(false, StreamViewType.NEW_IMAGE, "label"), null);
+        table.define(DISABLED, null);
         leader.call(put("a", 3));
         StreamBounds bounds = leader.partition.tableCatalog().orElseThrow().stream().orElseThrow();
         assertThat(bounds.isOpen()).isFalse();
@@ -230,7 +238,7 @@ class StreamTest {
         assertThat(table.endShard(first)).isTrue();
         assertThat(table.shard()).contains(second);
 
-        table.define(new TableSettings.Stream(false, StreamViewType.NEW_IMAGE, "label"), null);
+        table.define(DISABLED, null);
         StreamBounds last = table.shard().orElseThrow();
         assertThat(last.sinceLsn()).isEqualTo(second.sinceLsn());
         assertThat(table.endShard(second)).isTrue();
@@ -361,5 +369,169 @@ class StreamTest {
                 .isInstanceOf(ChangesRead.class);
         leader.host.serves = false;
         assertThat(leader.call(readingAfter(1))).isNotInstanceOf(ChangesRead.class);
+    }
+
+    /** The change log gets an entry together with the store. */
+    @Test
+    void aPageFromTheChangeLogEndsWhereTheStoreIs() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        leader.call(put("a", 1));
+        long storedLsn = leader.log.size();
+        leader.host.forgottenLsn = storedLsn;
+        leader.send(put("b", 1));
+        leader.host.completeReads();
+        leader.partition.apply(leader.log.getLast());
+
+        assertThat(leader.answer(leader.send(readingAfter(storedLsn - 1))))
+                .isInstanceOfSatisfying(
+                        ChangesRead.class,
+                        page -> assertThat(page.readToLsn()).isEqualTo(storedLsn));
+    }
+
+    @Test
+    void anyMemberTellsWhatItHas() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        StreamBounds first = table.shard().orElseThrow();
+        leader.call(put("a", 1));
+        table.endShard(first);
+        leader.partition.stopLeading();
+
+        ReadChanges ofNode = readingAfter(first.sinceLsn()).ofNode(StreamBounds.UNTOLD);
+
+        assertThat(table.read(ofNode).changes()).hasSize(1);
+    }
+
+    /** It would make no records, and take the next shard for a part of this one. */
+    @Test
+    void aLeaderThatHasNotReadItsCatalogNeitherWritesNorTells() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        StreamBounds shard = table.shard().orElseThrow();
+        leader.partition = leader.over(new ItemCache(0));
+        leader.lead();
+        int entries = leader.log.size();
+
+        leader.send(put("a", 1));
+        leader.host.completeReads();
+
+        assertThat(leader.log).hasSize(entries);
+        assertThat(leader.answer(leader.send(readingAfter(shard.sinceLsn()))))
+                .isInstanceOf(PartitionResponse.Unavailable.class);
+    }
+
+    @Test
+    void aCatalogThatWasReadInAnEarlierTermDoesNotCount() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        leader.partition.stopLeading();
+        leader.lead();
+        ScriptedHost.Scan early = leader.host.scans.getFirst();
+        leader.partition.stopLeading();
+        leader.lead();
+
+        while (leader.host.scans.contains(early)) {
+            early.step();
+        }
+        assertThat(table.shard()).isEmpty();
+        leader.host.completeScans();
+        assertThat(table.shard()).isPresent();
+    }
+
+    @Test
+    void writesThatAreUnderWayWhenAStreamIsDisabledAreInIt() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        leader.send(put("a", 1));
+        leader.host.completeReads();
+
+        table.define(DISABLED, null);
+
+        StreamBounds shard = table.shard().orElseThrow();
+        assertThat(table.changes(shard.sinceLsn(), shard.untilLsn())).hasSize(1);
+    }
+
+    @Test
+    void otherChangesOfTheTableMoveNeitherEndOfAShard() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        StreamBounds open = table.shard().orElseThrow();
+        leader.call(put("a", 1));
+        table.stream(StreamViewType.NEW_IMAGE);
+        assertThat(table.shard()).contains(open);
+
+        table.define(DISABLED, null);
+        StreamBounds closed = table.shard().orElseThrow();
+        leader.call(put("a", 2));
+        table.define(DISABLED, null);
+        assertThat(table.shard()).contains(closed);
+    }
+
+    /** As where its table is deleted before it has heard of the stream. */
+    @Test
+    void aStreamThatIsFirstHeardOfAsDisabledIsClosed() {
+        table.define(DISABLED, null);
+        assertThat(table.shard().orElseThrow().isOpen()).isFalse();
+    }
+
+    @Test
+    void aLateDefinitionDoesNotBringAStreamBack() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        TableCatalog early = leader.partition.tableCatalog().orElseThrow();
+        table.define(DISABLED, null);
+        int entries = leader.log.size();
+
+        leader.partition.defineTable(early.version(), early.definition(), () -> {});
+
+        assertThat(leader.log).hasSize(entries);
+    }
+
+    /** Auto-admin would note what the next leader may not have. */
+    @Test
+    void nothingIsToldOfACatalogThatIsOnlyProposed() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        StreamBounds first = table.shard().orElseThrow();
+        TableCatalog known = leader.partition.tableCatalog().orElseThrow();
+        List<String> told = new ArrayList<>();
+
+        leader.partition.endShard(first, leader.log.size() + 1, () -> told.add("ended"));
+        leader.partition.endShard(first, leader.log.size() + 1, () -> told.add("again"));
+        leader.partition.defineTable(1, known.definition(), () -> told.add("defined"));
+
+        assertThat(told).isEmpty();
+        assertThat(table.shard()).isEmpty();
+        leader.applyAll();
+        assertThat(told).containsExactly("ended");
+    }
+
+    @Test
+    void aTransactionThatOnlyChecksAnItemMakesNoRecord() {
+        leader.call(put("a", 1));
+        table.stream(StreamViewType.NEW_IMAGE);
+        TransactionId id = new TransactionId(1, 1);
+        TransactionMark mark = new TransactionMark(id, "id/1", 1_000_999);
+        leader.call(new Prepare(key("a"), mark, Optional.empty(), Optional.empty(), false, false));
+        leader.call(new Finish(key("a"), id, true));
+
+        assertThat(table.changes()).isEmpty();
+    }
+
+    @Test
+    void anOldImageThatNoEntryHoldsGivesWayToItsKeys() {
+        KeySchema key = KeySchema.of(new KeyAttribute("pk", ScalarType.S));
+        var tracking = new Tracking(key, StreamViewType.OLD_IMAGE, new ExpiryRule("v"));
+        var delete = new Command.Changes(List.of(new Command.Change.Delete(key("a"), 1)));
+        AttributeValue text = new AttributeValue.S("x".repeat(CommandCodec.COMMAND_BYTES_MAX));
+        Item large =
+                Item.of(
+                        Map.of(
+                                "pk",
+                                new AttributeValue.S("a"),
+                                "v",
+                                Requests.number(7),
+                                "t",
+                                text));
+
+        byte[] command = tracking.command(CommandCodec.encode(delete), large, null, true);
+
+        var tracked = (Command.TrackedChange) CommandCodec.decode(command);
+        assertThat(tracked.record())
+                .contains(new Command.StreamRecord(Optional.of(keyItem("a")), true));
+        assertThat(tracked.expiry()).isEqualTo(new Command.ExpiryMove(7, 0));
     }
 }

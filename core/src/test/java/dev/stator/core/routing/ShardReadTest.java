@@ -30,12 +30,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader has seen everything up to 10; the log goes to 20. */
 class ShardReadTest {
     private static final long SEEN = 10;
     private static final long END = 20;
     private static final ChangesRead WHOLE = page(0, 11, 15, 20);
+
+    private static final ChangesRead NOTHING = new ChangesRead(List.of(), SEEN, 0);
 
     /** From 16 on. */
     private static final ChangesRead LATE = page(15, 20);
@@ -272,9 +276,130 @@ class ShardReadTest {
     @Test
     void aClosedShardEndsWhereNobodyHasMore() {
         dropped();
-        ChangesRead nothing = new ChangesRead(List.of(), SEEN, 0);
-        logs.putAll(Map.of(NODE_A, nothing, NODE_B, nothing, NODE_C, nothing));
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
         read(END, true);
         assertThat(pages).containsExactly(new ChangesRead(List.of(), END, 0));
+    }
+
+    @Test
+    void aClosedShardDoesNotEndWhileAMemberIsSilent() {
+        dropped();
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, WHOLE));
+        cluster.silent.add(NODE_C);
+        read(END, true);
+        cluster.advance(2_000);
+        assertThat(pages).containsExactly(NOTHING);
+    }
+
+    @Test
+    void aClosedShardDoesNotEndBeforeFormerMembersAreAsked() {
+        ledByBWithoutC();
+        dropped();
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, WHOLE));
+        read(END, true);
+        assertThat(pages).containsExactly(WHOLE);
+    }
+
+    /** The nodes may have more behind the entries that they have looked at. */
+    @Test
+    void aClosedShardDoesNotEndWithAnEmptyPageThatGoesOn() {
+        dropped();
+        ChangesRead quiet = new ChangesRead(List.of(), 15, 0);
+        logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, quiet, NODE_C, NOTHING));
+        read(END, true);
+        assertThat(pages).containsExactly(quiet);
+    }
+
+    @Test
+    void anOpenShardDoesNotEndWhereNobodyHasMore() {
+        ledByB();
+        ChangesRead lacking = new ChangesRead(List.of(), SEEN, 15);
+        logs.putAll(Map.of(NODE_A, lacking, NODE_B, lacking, NODE_C, lacking));
+        read(StreamBounds.OPEN, false);
+        assertThat(pages).containsExactly(lacking);
+    }
+
+    /** Only a leader knows which of its changes belong to the next shard. */
+    @Test
+    void anOpenShardIsNotReadWithoutALeader() {
+        dropped();
+        logs.putAll(Map.of(NODE_A, WHOLE, NODE_B, WHOLE, NODE_C, WHOLE));
+        Client client = read(StreamBounds.OPEN, true);
+        cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 100);
+        assertThat(client.error()).isInstanceOf(ApiError.ServiceUnavailable.class);
+
+        cluster.sent.clear();
+        cluster.advance(5_000);
+        assertThat(cluster.called()).as("after the end of the request").isEmpty();
+    }
+
+    @Test
+    void whereAllLackSomeThePageThatLacksLeastIsTaken() {
+        ledByB();
+        ChangesRead earlier = page(12, 15, 20);
+        logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE, NODE_C, earlier));
+        read(StreamBounds.OPEN, false);
+        assertThat(pages).containsExactly(earlier);
+    }
+
+    @Test
+    void nothingIsLackedWhereTheGapEndsWithWhatTheReaderHasSeen() {
+        ledByB();
+        ChangesRead fitting = page(SEEN, 11, 20);
+        logs.putAll(Map.of(NODE_A, LATE, NODE_B, fitting));
+        cluster.silent.add(NODE_C);
+        read(StreamBounds.OPEN, true);
+        assertThat(pages).containsExactly(fitting);
+    }
+
+    @Test
+    void aMemberThatLacksTheVeryNextChangeIsNotEnough() {
+        ledByB();
+        logs.putAll(Map.of(NODE_A, LATE, NODE_B, page(SEEN + 1, 15, 20), NODE_C, WHOLE));
+        read(StreamBounds.OPEN, true);
+        assertThat(pages).containsExactly(WHOLE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatWasSilentJustNowIsAskedWhereTheOthersHaveTooLittle(boolean haveSome) {
+        ledByB();
+        ChangesRead little = haveSome ? LATE : new ChangesRead(List.of(), 15, 0);
+        logs.putAll(Map.of(NODE_A, little, NODE_B, LATE, NODE_C, WHOLE));
+        cluster.refusing.add(NODE_C);
+        read(END, false);
+        cluster.refusing.clear();
+        read(END, false);
+        assertThat(pages).containsExactly(little, WHOLE);
+    }
+
+    @Test
+    void silenceCountsFromTheLastAnswerOn() {
+        ledByB();
+        logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE, NODE_C, WHOLE));
+        cluster.refusing.add(NODE_C);
+        read(StreamBounds.OPEN, false);
+        cluster.refusing.clear();
+        read(StreamBounds.OPEN, false);
+        cluster.advance((int) TimeUnit.MINUTES.toMillis(2));
+        cluster.refusing.add(NODE_C);
+        read(StreamBounds.OPEN, false);
+        cluster.advance((int) TimeUnit.MINUTES.toMillis(14));
+        pages.clear();
+
+        read(StreamBounds.OPEN, true);
+
+        assertThat(pages).isEmpty();
+    }
+
+    @Test
+    void membersThatNameEachOtherAreAskedOnceInARound() {
+        cluster.replica =
+                (node, _) -> {
+                    assertThat(cluster.called()).doesNotHaveDuplicates();
+                    return new NotLeader(Optional.of(node.equals(NODE_A) ? NODE_B : NODE_A));
+                };
+        read(StreamBounds.OPEN, true);
+        assertThat(cluster.called()).hasSize(3);
     }
 }
