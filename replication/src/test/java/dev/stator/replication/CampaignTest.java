@@ -189,4 +189,35 @@ class CampaignTest extends OneMember {
                 .singleElement()
                 .matches(accepted -> accepted.grantIncarnation() == 0);
     }
+
+    @Test
+    void theBestOfAllLogsIsAdoptedThoughAnotherIsLonger() {
+        Ballot ballot = campaign();
+        member.group.onMessage(B, new GroupMessage.Promise(ballot, 1, new Ballot(1, C), 0), now);
+
+        member.receive(C, new GroupMessage.Promise(ballot, 3, new Ballot(1, B), 0));
+
+        assertThat(member.takeSent(B, GroupMessage.Fetch.class)).hasSize(1);
+    }
+
+    @Test
+    void aCampaignEndsWhereAnotherMemberHearsALeader() {
+        inquire();
+
+        member.receive(B, new GroupMessage.InquiryAnswer(new Ballot(1, C), true));
+
+        assertThat(member.group.campaigns()).isFalse();
+        assertThat(member.records).isZero();
+    }
+
+    @Test
+    void aCampaignEndsOnceTooManyHaveRefused() {
+        Ballot ballot = campaign();
+
+        member.receive(B, new GroupMessage.Refusal(ballot, Ballot.NONE, true));
+        assertThat(member.group.campaigns()).isTrue();
+
+        member.receive(C, new GroupMessage.Refusal(ballot, Ballot.NONE, true));
+        assertThat(member.group.campaigns()).isFalse();
+    }
 }

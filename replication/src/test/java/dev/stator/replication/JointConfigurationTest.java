@@ -141,4 +141,64 @@ class JointConfigurationTest extends OneMember {
 
         assertThat(member.group.configuration()).isEqualTo(FIRST);
     }
+
+    @Test
+    void theOldMembersGoOnlyOnceTheJointEntryIsCommitted() {
+        exchangeBoth();
+
+        member.group.onTick(now, true);
+
+        assertThat(member.group.lastLsn()).isEqualTo(2);
+    }
+
+    @Test
+    void nobodyIsToldOfARemovalThatIsNotCommittedNorOfAnothers() {
+        Ballot ballot = leadAmidAnExchange(List.of(storing(A), storing(B), storing(D)));
+        member.group.tellRemoved(C);
+        assertThat(member.takeSent(C, GroupMessage.Removed.class)).isEmpty();
+
+        member.receive(B, confirmed(ballot, 3));
+        member.group.tellRemoved(B);
+        assertThat(member.takeSent(B, GroupMessage.Removed.class)).isEmpty();
+    }
+
+    @Test
+    void whoIsWantedAgainIsToldOfNoRemoval() {
+        Ballot ballot = leadAmidAnExchange(List.of(storing(A), storing(B), storing(D)));
+        member.receive(B, confirmed(ballot, 3));
+
+        member.group.changeMembers(MEMBERS, now);
+
+        assertThat(toldToCAfterAPause()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatIsExchangedTakesNoWritesAndGoesWithTheCommit() {
+        Ballot ballot = lead();
+        member.receive(B, confirmed(ballot, 1));
+        member.group.changeMembers(List.of(storing(B), storing(C)), now);
+        member.receive(B, confirmed(ballot, 2));
+        member.receive(C, confirmed(ballot, 2));
+        assertThat(member.group.propose(new byte[1])).isEmpty();
+
+        member.receive(B, confirmed(ballot, 3));
+        assertThat(member.removals).as("its own copy counts no more").isZero();
+
+        member.receive(C, confirmed(ballot, 3));
+        assertThat(member.removedAtLsn).isEqualTo(3);
+    }
+
+    @Test
+    void aLostLogIsReadmittedOnlyOnceTheOthersKnowTheMembers() {
+        Ballot ballot = lead();
+        renewedBy(B, 1);
+        member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
+        member.group.changeMembers(List.of(storing(A), storing(B)), now);
+        member.receive(C, new GroupMessage.LogLost(ballot, 9));
+        renewedBy(B, 1);
+
+        member.receive(C, new GroupMessage.LogLost(ballot, 9));
+
+        assertThat(member.takeSent(C, GroupMessage.Readmission.class)).isEmpty();
+    }
 }

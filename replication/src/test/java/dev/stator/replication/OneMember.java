@@ -31,6 +31,8 @@ abstract class OneMember {
         int snapshotsNeeded;
         boolean hasBacklog;
         int removals;
+        long removedAtLsn;
+        long cutLsnMax = Long.MAX_VALUE;
         int leadershipsLost;
         final List<Long> committed = new ArrayList<>();
         final ReplicationGroup group;
@@ -125,6 +127,12 @@ abstract class OneMember {
         @Override
         public void removed(Ballot promised, long lsn) {
             removals++;
+            removedAtLsn = lsn;
+        }
+
+        @Override
+        public long cuts(long toLsn) {
+            return Math.min(toLsn, cutLsnMax);
         }
 
         @Override

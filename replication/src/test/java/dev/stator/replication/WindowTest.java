@@ -115,4 +115,16 @@ class WindowTest extends OneMember {
         assertThat(List.of(small.catchUpBytes(), small.allLogsBytes())).containsOnly(10L << 20);
         assertThat(Limits.DEFAULT.within(1L << 40)).isEqualTo(Limits.DEFAULT);
     }
+
+    @Test
+    void aConfirmationMakesRoomForWhatItConfirmsOnly() {
+        Ballot ballot = leadWithB();
+        propose(1);
+        propose(1);
+
+        member.receive(B, confirmed(ballot, 2));
+
+        assertThat(member.leases.link(B).inFlightBytes)
+                .isEqualTo(ENTRY_BYTES + LogEntry.OVERHEAD_BYTES);
+    }
 }
