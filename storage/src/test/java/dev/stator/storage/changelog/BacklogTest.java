@@ -200,4 +200,18 @@ class BacklogTest {
 
         assertThat(disk.list()).isEmpty();
     }
+
+    @Test
+    void onceTheDiskHasRoomAgainItBeginsAnew() throws IOException {
+        backlog.keep(GROUP, entries(1, 1), 0);
+        backlog.flush(Long.MAX_VALUE);
+        backlog.keep(GROUP, entries(2, 2), 0);
+        backlog.tidy(0, -1);
+        backlog.tidy(0, Long.MAX_VALUE);
+
+        keep(5, 5);
+
+        assertThat(kept()).containsExactly(5L);
+        assertThat(losses).isEmpty();
+    }
 }

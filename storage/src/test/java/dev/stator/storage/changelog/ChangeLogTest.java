@@ -3,10 +3,13 @@ package dev.stator.storage.changelog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import dev.stator.storage.disk.ForwardingDisk;
+import dev.stator.storage.disk.ForwardingFile;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.io.IOException;
@@ -14,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ChangeLogTest {
     private static final long NOW = GivenHistory.MILLIS;
@@ -265,6 +271,107 @@ class ChangeLogTest {
         }
 
         assertThat(lsns(GROUP)).startsWith(210L).hasSize(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aFileIsAsOldAsItsNewestEntryWhateverTheClockDid(boolean sealed, boolean restarted)
+            throws IOException {
+        give(GROUP, 1, NOW);
+        log.flush();
+        give(GROUP, 2, NOW + 50);
+        give(GROUP, 3, NOW + 20);
+        log.flush();
+        give(GROUP, 4, NOW + 10);
+        log.flush();
+        if (sealed) {
+            log.tidy(NOW, _ -> false);
+        }
+        if (restarted) {
+            reopen();
+        }
+
+        log.deleteOld(NOW + 149, _ -> false);
+        assertThat(log.status().oldestMillis()).hasValue(NOW);
+
+        log.deleteOld(NOW + 150, _ -> false);
+        assertThat(log.status().files()).isZero();
+    }
+
+    @Test
+    void largeEntriesAndManyGroupsFitIntoOneFlush() throws IOException {
+        disk.killProcess();
+        ChangeLogOptions roomy = new ChangeLogOptions(1, 1_000, 100, 1 << 30);
+        log = GivenHistory.open(disk, roomy);
+        byte[] large = new byte[3 << 20];
+        log.give(GROUP, new LogEntry(1, Ballot.NONE, LogEntry.Kind.COMMAND, large), NOW);
+        for (long group = 100; group < 1_100; group++) {
+            give(new GroupId(group), 1, NOW);
+        }
+        log.flush();
+        log.tidy(NOW, _ -> true);
+        reopen();
+
+        List<Integer> lengths = new ArrayList<>();
+        log.read(GROUP, 0, 1, (entry, _) -> lengths.add(entry.payload().length));
+        assertThat(lengths).containsExactly(large.length);
+        assertThat(log.lastLsns()).hasSize(1_001);
+        assertThat(history.check(log, 1_099, 0, 1)).isZero();
+    }
+
+    @Test
+    void anEntryThatComesAgainMovesNothingBack() throws IOException {
+        give(GROUP, 3, NOW);
+        give(GROUP, 4, NOW);
+        log.flush();
+
+        give(GROUP, 3, NOW);
+
+        assertThat(log.isFlushed()).isTrue();
+        assertThat(log.lastLsns()).containsEntry(GROUP.value(), 4L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void anEntryThatWaitsOutlastsTheLastFileOfItsGroup(boolean hosted) throws IOException {
+        give(GROUP, 3, NOW);
+        log.flush();
+        give(GROUP, 4, NOW + 100);
+
+        log.deleteOld(NOW + 100, _ -> hosted);
+        reopen();
+
+        assertThat(lsns(GROUP)).containsExactly(4L);
+    }
+
+    @Test
+    void noFileStaysOpen() throws IOException {
+        AtomicInteger open = new AtomicInteger();
+        Disk counting =
+                new ForwardingDisk(new MemoryDisk()) {
+                    @Override
+                    protected DiskFile opened(DiskFile opened) {
+                        open.incrementAndGet();
+                        return new ForwardingFile(opened) {
+                            @Override
+                            public void close() throws IOException {
+                                open.decrementAndGet();
+                                super.close();
+                            }
+                        };
+                    }
+                };
+        log = ChangeLog.open(counting, GivenHistory.NODE, SHORT, _ -> {});
+        for (long lsn = 1; lsn <= 3; lsn++) {
+            log.tidy(NOW, _ -> true);
+            give(GROUP, lsn, NOW);
+            log.flush();
+        }
+
+        assertThat(lsns(GROUP)).containsExactly(1L, 2L, 3L);
+        log.close();
+
+        assertThat(open).hasValue(0);
     }
 
     @Test
