@@ -124,6 +124,9 @@ class CheckpointsTest {
     void longOnesAreWrittenOneAfterTheOther() {
         List<Replica> busy = List.of(new Replica(4 * MIB), new Replica(MIB), new Replica(MIB));
         busy.forEach(each -> checkpoints.want(each, SINCE));
+        for (int tick = 0; tick < 20; tick++) {
+            checkpoints.onTick(SINCE); // Which saves nothing up.
+        }
         checkpoints.onFlushed();
         checkpoints.onFlushed();
         List<Integer> soFar = new ArrayList<>();

@@ -134,4 +134,25 @@ class LogBudgetTest {
         logs.onTick(List.of(replica), false, 3 * LogBudget.LOOK_EVERY_NANOS);
         assertThat(logs.bytes()).as("the change is remembered").isEqualTo(700);
     }
+
+    @Test
+    void whatCouldNotBeCutIsCutLaterThoughNothingChanges() {
+        Replica replica = new Replica(true, 1_500, 400);
+        logs.onTick(List.of(new Replica(false, 1_500, 0)), true, 0);
+
+        logs.onTick(List.of(replica), false, LogBudget.LOOK_EVERY_NANOS);
+
+        assertThat(replica.bytes).isEqualTo(400);
+    }
+
+    @Test
+    void writersThatPauseSaveUpNoMoreThanASecondsWorth() {
+        Replica replica = new Replica(true, 520, 520);
+        for (long second = 0; second < 600; second++) {
+            logs.onTick(List.of(replica), true, TimeUnit.SECONDS.toNanos(second));
+        }
+
+        assertThat(logs.takes(replica, 9)).isTrue();
+        assertThat(logs.takes(replica, 9)).isFalse();
+    }
 }

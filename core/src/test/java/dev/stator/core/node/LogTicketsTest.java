@@ -19,10 +19,13 @@ class LogTicketsTest extends ShardFixture {
     private final LogTickets tickets = new LogTickets(effects, intake);
     private final List<String> durable = new ArrayList<>();
 
-    private void append(String name, long bytes) {
+    private static ReplicaRecord record(long bytes) {
         LogEntry entry = new LogEntry(1, Ballot.NONE, LogEntry.Kind.COMMAND, new byte[(int) bytes]);
-        ReplicaRecord record = new ReplicaRecord.Progress(new GroupRecord.Appended(List.of(entry)));
-        tickets.append(GROUP, record, () -> durable.add(name), 0);
+        return new ReplicaRecord.Progress(new GroupRecord.Appended(List.of(entry)));
+    }
+
+    private void append(String name, long bytes) {
+        tickets.append(GROUP, record(bytes), () -> durable.add(name), 0);
     }
 
     private static Envelope answer(long callId) {
@@ -55,5 +58,19 @@ class LogTicketsTest extends ShardFixture {
         tickets.onSynced(1);
 
         assertThat(intake.walHasRoom()).isTrue();
+    }
+
+    @Test
+    void theWalIsFullFromWhenItFillsUntilItHasRoomAgain() {
+        append("small", 0);
+        assertThat(intake.walFullNanos(9)).isZero();
+
+        tickets.append(GROUP, record(Limits.DEFAULT.unsyncedBytes()), null, 5);
+        tickets.append(GROUP, record(0), null, 7);
+        assertThat(intake.walFullNanos(9)).isEqualTo(4);
+        assertThat(intake.takesProposals()).isFalse();
+
+        tickets.onSynced(3);
+        assertThat(intake.walFullNanos(9)).isZero();
     }
 }

@@ -434,6 +434,7 @@ class ReplicaLossTest extends ShardFixture {
         }
         shard.start(Map.of(GROUP.value(), applied(3), OTHER_GROUP.value(), applied(4)), 0);
         assertThat(effects.keptInLog).extracting(LogEntry::lsn).containsExactly(2L, 3L, 2L, 3L, 4L);
+        assertThat(shard.status(0)).as("until the change log is flushed").isEmpty();
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
@@ -17,19 +18,25 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
 import dev.stator.core.wire.SnapshotMessage.SnapshotTaken;
 import dev.stator.core.wire.SnapshotMessage.SnapshotWanted;
+import dev.stator.model.key.KeyRange;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Limits;
+import dev.stator.replication.LogEntry;
 import dev.stator.replication.Timing;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -313,11 +320,8 @@ class SnapshotReceivingTest extends ShardFixture {
 
     @Test
     void aFullFileIsIngestedAndOnlyThenTheCursorMoves() {
-        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
-        effects.flushes.removeLast().run();
-        ShardEffects.ScriptedFile file = effects.files.getFirst();
+        ShardEffects.ScriptedFile file = beginFile();
         int rows = SnapshotWriter.BATCHED_CHUNKS + 1;
-        effects.batches.clear();
         for (file.appended.run(); file.finished == null; file.appended.run()) {
             assertThat(rows).isLessThan(SnapshotWriter.BATCHED_CHUNKS + SnapshotWriter.FILE_CHUNKS);
             deliver(B, chunk(1, rows, rows));
@@ -340,5 +344,158 @@ class SnapshotReceivingTest extends ShardFixture {
         flushed.run();
 
         assertThat(effects.files).isEmpty();
+    }
+
+    /** A file has taken the rows of one chunk, and has not said so yet. */
+    private ShardEffects.ScriptedFile beginFile() {
+        receive(SnapshotWriter.BATCHED_CHUNKS + 1);
+        effects.flushes.removeLast().run();
+        effects.batches.clear();
+        return effects.files.getFirst();
+    }
+
+    @Test
+    void theLastChunkWaitsForTheFileBeforeIt() {
+        ShardEffects.ScriptedFile file = beginFile();
+        int row = SnapshotWriter.BATCHED_CHUNKS + 1;
+        List<StoreWrite> rows = chunk(1, row, row).writes();
+        deliver(
+                B,
+                new SnapshotChunk(GROUP, 1, row, LSN, STATE, rows, true)
+                        .spanning(cursor(row), cursor(row + 1).key(), List.of()));
+        assertThat(file.finished).isNull();
+        file.appended.run();
+        assertThat(effects.batches).isEmpty();
+        assertThat(offer(2)).as("while it is completed").isEmpty();
+
+        Objects.requireNonNull(file.finished).run();
+
+        assertThat(file.ingested).isTrue();
+        assertThat(effects.batches.getLast().appliedLsn()).isEqualTo(LSN);
+        assertThat(effects.batches.getLast().writes()).hasSize(1);
+    }
+
+    @Test
+    void noFileOvertakesChangesThatAreNotOnDisk() {
+        int row = SnapshotWriter.BATCHED_CHUNKS + 1;
+        ShardEffects.ScriptedFile file = beginFile();
+        file.appended.run();
+        deliver(
+                B,
+                new SnapshotChunk(GROUP, 1, row, LSN, STATE, List.of(), false)
+                        .spanning(cursor(row), cursor(row).key(), List.of()));
+        Objects.requireNonNull(file.finished).run();
+
+        deliver(B, chunk(1, row + 1, row));
+        assertThat(effects.files).hasSize(1);
+
+        effects.flushes.removeLast().run();
+        assertThat(effects.files).hasSize(2);
+    }
+
+    @Test
+    void afterAFileThatFailedTheNextTransferIsTaken() {
+        beginFile().failed.run();
+        offer(2);
+
+        deliver(B, chunk(2, 0, SnapshotWriter.BATCHED_CHUNKS));
+
+        assertThat(taken()).containsExactly(0);
+    }
+
+    @Test
+    void aChunkOfAnEarlierTransferIsNotTaken() {
+        receive(1);
+        offer(2);
+
+        deliver(B, chunk(1, 0, 1));
+        deliver(B, chunk(1, 0, 0));
+
+        assertThat(taken()).isEmpty();
+    }
+
+    @Test
+    void aTransferThatIsHeardMayTakeLong() {
+        receive(1);
+        long lateNanos = 2 * Timing.DEFAULT.stallNanos();
+        shard.onMessage(
+                new Envelope(Address.storage(B), Address.storage(A), chunk(1, 1, 1)),
+                lateNanos - 1);
+        shard.onTick(lateNanos);
+
+        deliver(B, chunk(1, 2, 2));
+
+        assertThat(taken()).containsExactly(0, 1, 2);
+    }
+
+    @Test
+    void aReplicaThatHasCaughtUpSinceTheOfferKeepsItsItems() {
+        receive(0);
+        Ballot led = new Ballot(1, B);
+        List<LogEntry> log =
+                LongStream.rangeClosed(1, LSN)
+                        .mapToObj(lsn ->
+                                new LogEntry(lsn, led, LogEntry.Kind.BALLOT_START, new byte[0]))
+                        .toList();
+        answer(new GroupMessage.Accept(led, 0, Ballot.NONE, log, LSN, 0, 1), 0);
+
+        deliver(B, chunk(1, 0, 0));
+
+        assertThat(shard.status(0)).singleElement().matches(ReplicaStatus::whole);
+        assertThat(offer(2)).isEmpty();
+    }
+
+    @Test
+    void aNewMemberGetsNoRowsBeforeItsLogSaysWhoseTheyAre() {
+        shard.start(Map.of(), 0);
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+        offer(1);
+        deliver(B, chunk(1, 0, 0));
+        assertThat(effects.batches).isEmpty();
+
+        shard.onLogSynced(effects.records, 0);
+        shard.onTick(0);
+        assertThat(taken()).containsExactly(0);
+    }
+
+    @Test
+    void aPartFromBeforeTheStartGoesWithItsStoreToo() {
+        startWithAPart();
+        shard.onStoreLost(0);
+
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+
+        assertThat(offer(1)).contains(SnapshotCursor.START);
+    }
+
+    @Test
+    void aPartWhoseKeysAnotherReplicaClearsIsNoneAnyMore() {
+        startWithAPart();
+
+        shard.tenants().remove(new ReplicaDescriptor(OTHER_GROUP, 1, KeyRange.ALL, List.of()));
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+
+        assertThat(effects.batches.getFirst().state()).isEqualTo(StorePosition.VOID.state());
+        assertThat(offer(1)).contains(SnapshotCursor.START);
+    }
+
+    @Test
+    void aPartOutlastsTheFirstTicks() {
+        startWithAPart();
+
+        shard.onTick(Timing.DEFAULT.stallNanos());
+
+        assertThat(effects.batches).isEmpty();
+    }
+
+    @Test
+    void aSnapshotThatMakesNoMemberLeavesAVoidPosition() {
+        shard.logsLostUpTo(GROUP);
+        receive(0);
+
+        deliver(B, new SnapshotChunk(GROUP, 1, 0, LSN, STATE, List.of(), true));
+        effects.flushes.removeLast().run();
+
+        assertThat(effects.batches.getLast().state()).isEqualTo(StorePosition.VOID.state());
     }
 }

@@ -3,6 +3,7 @@ package dev.stator.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
@@ -14,6 +15,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.Limits;
+import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,5 +202,126 @@ class SnapshotSendingTest extends ShardFixture {
         ShardEffects.ScriptedView view = sendSnapshot();
         shard.close();
         assertThat(view.open).isFalse();
+    }
+
+    private <T> List<T> sent(Class<T> kind) {
+        return effects.sent.stream()
+                .map(Envelope::message)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .toList();
+    }
+
+    /** Offers C a snapshot of twenty chunks, and returns its number. */
+    private long offer() {
+        for (int i = 0; i < 20; i++) {
+            byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + i)));
+            effects.rows.put(key, new byte[Limits.DEFAULT.snapshotChunkBytes()]);
+        }
+        effects.featureLevel = FeatureLevel.SNAPSHOT_FILES;
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+        Ballot led = lead();
+        answer(new GroupMessage.Accepted(led, 1, 1, 0, 0), 0);
+        shard.onStoreApplied(GROUP, 1, 0);
+        deliver(
+                C,
+                new Message.Replication(
+                        GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
+        return sent(SnapshotMessage.SnapshotOffer.class).getFirst().snapshotId();
+    }
+
+    /** The chunks that leave upon a message of C. */
+    private List<SnapshotMessage.SnapshotChunk> chunksAfter(
+            SnapshotMessage message, long nowNanos) {
+        effects.sent.clear();
+        shard.onMessage(new Envelope(Address.storage(C), Address.storage(A), message), nowNanos);
+        for (ShardEffects.ScriptedView view : effects.views) {
+            while (view.reads > 0) {
+                view.reads--;
+                Objects.requireNonNull(view.then).run();
+            }
+        }
+        return sent(SnapshotMessage.SnapshotChunk.class);
+    }
+
+    private long begin() {
+        long id = offer();
+        assertThat(
+                        chunksAfter(
+                                new SnapshotMessage.SnapshotWanted(GROUP, id, SnapshotCursor.START),
+                                0))
+                .hasSize(SnapshotTransfer.WINDOW);
+        return id;
+    }
+
+    @Test
+    void onlyWhatIsTakenOfThisSnapshotLeavesTheWindow() {
+        long id = begin();
+
+        assertThat(chunksAfter(new SnapshotMessage.SnapshotTaken(GROUP, id - 1, 3), 0)).isEmpty();
+        assertThat(chunksAfter(new SnapshotMessage.SnapshotTaken(GROUP, id, 0), 0)).hasSize(1);
+    }
+
+    @Test
+    void aSnapshotThatGetsOnMayTakeLong() {
+        long id = begin();
+        long lateNanos = Timing.DEFAULT.stallNanos();
+
+        chunksAfter(new SnapshotMessage.SnapshotTaken(GROUP, id, 0), lateNanos - 1);
+        shard.onTick(lateNanos);
+
+        assertThat(effects.views.getFirst().open).isTrue();
+    }
+
+    @Test
+    void theLogIsKeptForASnapshotUntilItIsRefused() {
+        long id = begin();
+        HostedReplica leader = shard.member(GROUP).orElseThrow();
+        leader.leaveBehind(0);
+        assertThat(leader.keptLog().forSnapshotBytes()).isPositive();
+
+        deliver(C, new SnapshotMessage.SnapshotRefused(GROUP, id));
+        leader.leaveBehind(Timing.DEFAULT.stallNanos());
+
+        assertThat(effects.views.getFirst().open).isFalse();
+        assertThat(leader.keptLog().forSnapshotBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void aSnapshotGoesOnFromACursorUnlessThatIsAheadOfTheStore(long lsn, boolean goesOn) {
+        long id = offer();
+        SnapshotCursor held = new SnapshotCursor(effects.rows.lastKey(), lsn, STATE);
+
+        var chunks = chunksAfter(new SnapshotMessage.SnapshotWanted(GROUP, id, held), 0);
+
+        assertThat(chunks).flatMap(SnapshotMessage.SnapshotChunk::writes).hasSize(goesOn ? 1 : 0);
+        assertThat(effects.views.getFirst().open).isEqualTo(goesOn);
+    }
+
+    @Test
+    void anOfferThatIsLostIsRepeated() {
+        long id = offer();
+        effects.sent.clear();
+
+        shard.onTick(2 * Timing.DEFAULT.retransmitNanos());
+
+        assertThat(sent(SnapshotMessage.SnapshotOffer.class))
+                .singleElement()
+                .matches(again -> again.snapshotId() == id);
+    }
+
+    @Test
+    void aShardSendsFewSnapshotsAtATimeAndOneToAMember() {
+        sendSnapshot();
+        HostedReplica leader = shard.member(GROUP).orElseThrow();
+        leader.snapshotNeeded(C);
+        assertThat(effects.views).hasSize(1);
+
+        for (int node = 0; node < SnapshotSender.TRANSFERS_MAX; node++) {
+            leader.snapshotNeeded(new NodeId(1, node));
+        }
+        assertThat(effects.views).hasSize(SnapshotSender.TRANSFERS_MAX);
     }
 }

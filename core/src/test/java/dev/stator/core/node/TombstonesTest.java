@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.GroupRanges;
@@ -20,6 +21,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
+import dev.stator.replication.GroupRecord;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -226,5 +228,53 @@ class TombstonesTest extends ShardFixture {
         syncAndFlush();
         deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
         assertThat(shard.status(nowNanos)).hasSize(1);
+    }
+
+    @Test
+    void aReplicaThatHasComeAgainKeepsItsItemsAfterARestart() {
+        Ballot led = new Ballot(3, B);
+        recover(
+                GROUP,
+                new ReplicaRecord.Dropped(
+                        replica(A, B, C), Optional.of(ReplicaRecord.Left.NOTHING)));
+        recover(
+                GROUP,
+                new ReplicaRecord.Hosted(
+                        replica(A, B, C), new GroupRecord.Checkpoint(led, 5, led, List.of())));
+
+        shard.start(Map.of(GROUP.value(), new StorePosition(5, STATE)), 0);
+
+        assertThat(effects.batches).isEmpty();
+        assertThat(shard.tombstones()).isEmpty();
+    }
+
+    @Test
+    void aTombstoneAccountsForTheRecordsBeforeIt() {
+        recover(GROUP, new ReplicaRecord.Progress(new GroupRecord.Promised(new Ballot(3, B))));
+        recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), Optional.empty()));
+
+        shard.start(Map.of(), 0);
+
+        assertThat(shard.tombstones()).hasSize(1);
+    }
+
+    @Test
+    void aLateInvitationWritesNoTombstoneOverAReplica() {
+        shard.start(Map.of(), 0);
+        shard.host(replica(A, B, C));
+
+        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
+
+        assertThat(shard.tombstones()).isEmpty();
+    }
+
+    @Test
+    void aChildWhoseLogWasLostBeginsNoNewOne() {
+        shard.logsLostUpTo(GROUP);
+        shard.start(Map.of(), 0);
+
+        deliver(B, new SplitMessage.HostChild(replica(A, B, C), 4));
+
+        assertThat(effects.logged).singleElement().isInstanceOf(ReplicaRecord.Dropped.class);
     }
 }
