@@ -11,10 +11,12 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.Replacement;
@@ -180,5 +182,34 @@ class LostZoneTest {
                         refused ->
                                 assertThat(refused.failure())
                                         .isInstanceOf(StartFailure.DamagedDirectory.class));
+    }
+
+    @Test
+    void aZoneThatLostOnlyItsIdentityIsLeftAsItIs() throws Exception {
+        Path identity = directory.resolve("zone-b").resolve("identity");
+        Files.delete(identity);
+
+        assertServesWithout("b");
+        assertThat(identity).doesNotExist();
+    }
+
+    @Test
+    void aNewNodesDirectoryDoesNotVoteInThePlaceOfAMember() throws Exception {
+        delete(directory.resolve("zone-b"));
+        NodeFiles.open(directory.resolve("zone-b")).close();
+
+        assertServesWithout("b");
+    }
+
+    @Test
+    void aDirectoryOfAnotherClusterIsRefused() throws Exception {
+        try (Disk disk = FileDisk.open(directory.resolve("zone-c"))) {
+            DurableFile file = new DurableFile(disk, "cluster");
+            Genesis own = Genesis.decode(file.read().orElseThrow());
+            file.replace(new Genesis(new UUID(1, 2), own.members(), 1).encode());
+        }
+
+        assertThatThrownBy(() -> start().close())
+                .hasMessageContaining("belongs to another cluster");
     }
 }

@@ -51,6 +51,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -323,6 +324,8 @@ class NodeRuntimeTest {
         send(Address.storage(self), new Message.HostReplica(1, last));
         awaitLog(2);
         assertThat(node.admit(peer, new RunHistory(2, List.of(11L, 12L)))).isTrue();
+        assertThat(await().until(node::lastGroupNow, OptionalLong::isPresent))
+                .hasValue(last.group().value());
         node.close();
         toNodes.clear();
 
