@@ -11,6 +11,7 @@ import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.LinearizabilityChecker;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.ClusterObserver;
+import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -29,6 +30,8 @@ public final class Checkers implements ClusterObserver {
     private final LogAgreementChecker log;
     private final ServingLeaderChecker serving;
     private final RoleChecker roles;
+    private final SyncedLogChecker syncedLogs;
+    private final FlushChecker flushes;
     private final ProgressChecker progress;
     private final IndexChecker indexes;
     private final StreamChecker streams;
@@ -60,6 +63,8 @@ public final class Checkers implements ClusterObserver {
                         violations, List.of(versions, prefix, indexes, streams, expiries));
         this.serving = new ServingLeaderChecker(simulation, guarantees, violations);
         this.roles = new RoleChecker(simulation, violations);
+        this.syncedLogs = new SyncedLogChecker(violations);
+        this.flushes = new FlushChecker(violations);
         this.progress = new ProgressChecker(simulation, violations);
     }
 
@@ -177,6 +182,14 @@ public final class Checkers implements ClusterObserver {
     }
 
     // ---- ClusterObserver
+
+    @Override
+    public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
+        return List.of(
+                syncedLogs.watchOf(node, shard),
+                flushes.watchOf(node),
+                new GrantChecker(node, violations));
+    }
 
     @Override
     public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {

@@ -9,8 +9,8 @@ import java.util.List;
 public interface ClusterObserver {
 
     /** Whom to tell what passes the ports of one shard of the node, from now to its end. */
-    default ShardWatch watchOf(SimulatedNode node) {
-        return ShardWatch.NOTHING;
+    default List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
+        return List.of();
     }
 
     /**

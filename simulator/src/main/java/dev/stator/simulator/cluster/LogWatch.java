@@ -1,7 +1,6 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
@@ -20,12 +19,12 @@ final class LogWatch {
     }
 
     /** A record was read back. */
-    void recovered(GroupId group, byte[] record) {
+    void recovered(GroupId group, ReplicaRecord record) {
         take(group, record);
     }
 
     /** A record is written. */
-    void appended(GroupId group, byte[] record) {
+    void appended(GroupId group, ReplicaRecord record) {
         if (take(group, record)) {
             simulation.happened(RareEvent.ENTRIES_REPLACED);
         }
@@ -34,8 +33,8 @@ final class LogWatch {
     /**
      * @return whether entries that were held go
      */
-    private boolean take(GroupId group, byte[] record) {
-        return switch (ReplicaRecordCodec.decode(record)) {
+    private boolean take(GroupId group, ReplicaRecord record) {
+        return switch (record) {
             case ReplicaRecord.Progress(GroupRecord.Appended(var entries)) -> {
                 if (entries.isEmpty()) {
                     yield false;

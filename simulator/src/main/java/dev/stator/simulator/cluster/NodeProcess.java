@@ -178,6 +178,16 @@ final class NodeProcess {
         public void flushed(Map<Long, Long> lsns) {
             shards.forEach(shard -> shard.onFlushed(lsns));
         }
+
+        @Override
+        public void durable(Map<Long, StorePosition> positions) {
+            shards.forEach(shard -> shard.onStoreDurable(positions));
+        }
+
+        @Override
+        public void changesDurable() {
+            shards.forEach(ShardProcess::onChangesDurable);
+        }
     }
 
     /** Starts to take part in the cluster. */

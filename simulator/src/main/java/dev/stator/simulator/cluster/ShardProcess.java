@@ -62,7 +62,7 @@ final class ShardProcess implements ShardPort {
     private final LogWatch log;
     private final ShardPlant plant;
     private final InFlightWatch inFlight;
-    private final ShardWatch watch;
+    private final List<ShardWatch> watches;
     private final ShardFocus focus;
     private boolean tickPlanned;
     private long tickAtNanos;
@@ -93,7 +93,7 @@ final class ShardProcess implements ShardPort {
         this.shard = new StorageShard(setup, this, startedNanos);
         this.log = new LogWatch(process.node().simulation());
         this.inFlight = new InFlightWatch(process.node().simulation());
-        this.watch = process.node().cluster().observer().watchOf(process.node());
+        this.watches = process.node().cluster().observer().watchesOf(process.node(), index);
         this.focus =
                 new ShardFocus(
                         process.node().cluster().leaders(),
@@ -136,8 +136,9 @@ final class ShardProcess implements ShardPort {
     }
 
     void recover(GroupId group, byte[] record) {
-        log.recovered(group, record);
-        watch.recovered(group, record);
+        ReplicaRecord read = ReplicaRecordCodec.decode(record);
+        log.recovered(group, read);
+        watches.forEach(watch -> watch.recovered(group, read));
         plant.recovered(group, record);
         shard.recover(group, record);
     }
@@ -151,11 +152,13 @@ final class ShardProcess implements ShardPort {
             Map<Long, Long> keptLsns,
             boolean hostsSystemGroup) {
         log.started(positions);
+        watches.forEach(watch -> watch.starting(keptLsns));
+        onStoreDurable(positions);
         event(now -> {
             shard.changeLogEndsAt(keptLsns);
             shard.start(positions, now);
             status().forEach(replica -> focus.touch(replica.group()));
-            watch.started(this::status);
+            watches.forEach(watch -> watch.started(this::status));
             if (hostsSystemGroup) {
                 shard.host(process.node().cluster().systemReplica());
             }
@@ -233,9 +236,11 @@ final class ShardProcess implements ShardPort {
     }
 
     private void settled() {
-        watch.settled(this::status);
+        watches.forEach(watch -> watch.settled(this::status));
         shard.resume(() -> {}, process.clockNanos()); // The end of a read has not told it the time.
-        process.node().cluster().observer().storageEvent(process.node(), focus.take(this::status));
+        List<ReplicaStatus> shown = focus.take(this::status);
+        watches.forEach(watch -> shown.forEach(watch::shown));
+        process.node().cluster().observer().storageEvent(process.node(), shown);
     }
 
     void deliver(Envelope envelope) {
@@ -246,7 +251,7 @@ final class ShardProcess implements ShardPort {
 
     private void take(Envelope envelope) {
         event(now -> {
-            watch.arriving(envelope);
+            watches.forEach(watch -> watch.arriving(envelope));
             Optional.ofNullable(envelope.message().addressee()).ifPresent(focus::touch);
             if (envelope.message() instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer _)) {
                 focus.touchLeases();
@@ -261,7 +266,16 @@ final class ShardProcess implements ShardPort {
 
     /** So many records are on the disk; the shard is told later. */
     void onDurable(long records) {
-        watch.durable(records);
+        watches.forEach(watch -> watch.durable(records));
+    }
+
+    /** The store has these positions on the disk; the shard is told later. */
+    void onStoreDurable(Map<Long, StorePosition> positions) {
+        watches.forEach(watch -> watch.storeDurable(positions));
+    }
+
+    void onChangesDurable() {
+        watches.forEach(ShardWatch::changesDurable);
     }
 
     void onApplied(GroupId group, long lsn) {
@@ -272,7 +286,7 @@ final class ShardProcess implements ShardPort {
     void onFlushed(Map<Long, Long> lsns) {
         event(now -> {
             Map<Long, Long> covered = process.changes().covered(lsns);
-            watch.flushed(covered);
+            watches.forEach(watch -> watch.flushed(covered));
             shard.onStoreFlushed(covered, now);
         });
     }
@@ -290,7 +304,7 @@ final class ShardProcess implements ShardPort {
     @Override
     public void send(Envelope envelope) {
         Envelope sent = plant.leaving(envelope);
-        watch.leaving(sent);
+        watches.forEach(watch -> watch.leaving(sent));
         process.node().cluster().network().send(sent);
         inFlight.leaving(envelope);
         if (envelope.message() instanceof Message.Replication(var _, GroupMessage.Prepare _)) {
@@ -310,8 +324,9 @@ final class ShardProcess implements ShardPort {
         }
         process.node().forgotten().written(group, record);
         focus.touch(group);
-        log.appended(group, written);
-        watch.written(group, written);
+        ReplicaRecord readable = ReplicaRecordCodec.decode(written);
+        log.appended(group, readable);
+        watches.forEach(watch -> watch.written(group, readable));
         process.wal().append(index, group, record, written);
     }
 
@@ -322,6 +337,7 @@ final class ShardProcess implements ShardPort {
         batch.child().ifPresent(child -> voided.remove(child.groupId()));
         plant.applied(new GroupId(batch.groupId()), batch.appliedLsn());
         process.node().cluster().observer().applied(process.node(), batch);
+        watches.forEach(watch -> watch.applying(batch));
         batch.logged().ifPresent(entry -> keep(new GroupId(batch.groupId()), entry));
         process.storeProcess().apply(index, batch);
         if (batch.appliedLsn() == 0) {
@@ -339,12 +355,14 @@ final class ShardProcess implements ShardPort {
     }
 
     private void keep(GroupId group, LogEntry entry) {
+        watches.forEach(watch -> watch.kept(group, entry));
         process.changes().give(group, entry, wallClockMillis());
     }
 
     @Override
     public void logBegins(GroupId group, long lsn) {
         if (!forgetsLostChanges()) {
+            watches.forEach(watch -> watch.keptFrom(group, lsn));
             process.changes().begins(group, lsn, wallClockMillis());
         }
     }

@@ -1,8 +1,12 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Envelope;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -12,11 +16,11 @@ import java.util.function.Supplier;
  * shard is given, and what of its effects really comes about. Must not interfere.
  */
 public interface ShardWatch {
-    /** Looks at nothing. */
-    ShardWatch NOTHING = new ShardWatch() {};
-
     /** A record of the log was read back. */
-    default void recovered(GroupId group, byte[] record) {}
+    default void recovered(GroupId group, ReplicaRecord record) {}
+
+    /** All records were read back, and the change log has the groups up to these LSNs. */
+    default void starting(Map<Long, Long> keptLsns) {}
 
     /** The replicas that were recovered have started. */
     default void started(Supplier<List<ReplicaStatus>> replicas) {}
@@ -28,13 +32,31 @@ public interface ShardWatch {
     default void leaving(Envelope envelope) {}
 
     /** A record was handed to the log. */
-    default void written(GroupId group, byte[] record) {}
+    default void written(GroupId group, ReplicaRecord record) {}
 
     /** The first so many records of the shard are on the disk, whether or not it was told so. */
     default void durable(long records) {}
 
     /** The store has these groups' effects on the disk up to these LSNs. */
     default void flushed(Map<Long, Long> lsns) {}
+
+    /** A batch was handed to the store. */
+    default void applying(StoreBatch batch) {}
+
+    /** The node's store has these positions on the disk, whether or not the shard was told so. */
+    default void storeDurable(Map<Long, StorePosition> positions) {}
+
+    /** The change log was given an entry. */
+    default void kept(GroupId group, LogEntry entry) {}
+
+    /** The change log was told that it lacks entries up to an LSN. */
+    default void keptFrom(GroupId group, long lsn) {}
+
+    /** All that the change log was given is on the disk. */
+    default void changesDurable() {}
+
+    /** An event is over, and may have changed this replica ({@link ShardFocus}). */
+    default void shown(ReplicaStatus replica) {}
 
     /** The shard has done all that follows from one event. */
     default void settled(Supplier<List<ReplicaStatus>> replicas) {}

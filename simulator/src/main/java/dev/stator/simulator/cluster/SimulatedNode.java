@@ -88,6 +88,7 @@ public final class SimulatedNode {
     private long downSinceNanos;
     private @Nullable NodeProcess process;
     private long starts;
+    private long wipes;
     private long startedAtNanos;
     private SimulatedDisk.Fault armed = SimulatedDisk.Fault.WRITE;
     private @Nullable RunHistory runs;
@@ -209,6 +210,11 @@ public final class SimulatedNode {
 
     public long starts() {
         return starts;
+    }
+
+    /** How often its directory was emptied. */
+    public long wipes() {
+        return wipes;
     }
 
     /** The store as it is now, to compare. */
@@ -395,6 +401,7 @@ public final class SimulatedNode {
     public void wipe() {
         if (process == null) {
             damaged = true;
+            wipes++;
             disk.wipe();
             forgotten.clear();
             store = new MemoryPartitionStore();

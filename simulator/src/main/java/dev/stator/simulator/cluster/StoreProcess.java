@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
@@ -39,6 +40,12 @@ final class StoreProcess {
         void applied(int shard, GroupId group, long lsn);
 
         void flushed(Map<Long, Long> lsns);
+
+        /** The store has these positions on the disk; no shard is told yet. */
+        void durable(Map<Long, StorePosition> positions);
+
+        /** The same of all that the change log was given. */
+        void changesDurable();
     }
 
     private sealed interface Task {}
@@ -92,6 +99,7 @@ final class StoreProcess {
                 () -> {
                     try {
                         process.changes().flush();
+                        listener.changesDurable();
                         if (process.backlog().isPresent()) {
                             process.backlog().get().flush(Long.MAX_VALUE);
                         }
@@ -225,8 +233,9 @@ final class StoreProcess {
 
     private void endFlush(Map<Long, Long> lsns, List<Runnable> askedFor) {
         try {
-            store.flush();
+            listener.durable(store.flush());
             process.changes().flush();
+            listener.changesDurable();
             process.changes().tidy(process.node().wallClockMillis(), lsns::containsKey);
             if (process.backlog().isPresent()) {
                 process.backlog().get().tidy(process.node().wallClockMillis(), Long.MAX_VALUE);

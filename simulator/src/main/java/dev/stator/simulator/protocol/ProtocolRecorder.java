@@ -1,7 +1,6 @@
 package dev.stator.simulator.protocol;
 
 import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
@@ -81,9 +80,9 @@ public final class ProtocolRecorder implements ClusterObserver {
     }
 
     @Override
-    public ShardWatch watchOf(SimulatedNode node) {
+    public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
         members = node.cluster().nodeIds();
-        return new Watch(members.indexOf(node.id()) + 1);
+        return List.of(new Watch(members.indexOf(node.id()) + 1));
     }
 
     /** One run of one shard; of its records and messages those of the group count. */
@@ -132,11 +131,11 @@ public final class ProtocolRecorder implements ClusterObserver {
             return entries.stream().map(LogEntry::ballot).toList();
         }
 
-        private @Nullable GroupRecord decode(GroupId written, byte[] record) {
+        private @Nullable GroupRecord ofGroup(GroupId written, ReplicaRecord record) {
             if (!written.equals(group)) {
                 return null;
             }
-            return switch (ReplicaRecordCodec.decode(record)) {
+            return switch (record) {
                 case ReplicaRecord.Hosted(var _, GroupRecord.Checkpoint checkpoint) -> checkpoint;
                 case ReplicaRecord.Progress(GroupRecord progress) -> progress;
                 case ReplicaRecord.Dropped _, ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ ->
@@ -145,8 +144,8 @@ public final class ProtocolRecorder implements ClusterObserver {
         }
 
         @Override
-        public void recovered(GroupId recovered, byte[] encoded) {
-            GroupRecord record = decode(recovered, encoded);
+        public void recovered(GroupId recovered, ReplicaRecord whole) {
+            GroupRecord record = ofGroup(recovered, whole);
             if (record != null) {
                 take(record);
             }
@@ -175,9 +174,9 @@ public final class ProtocolRecorder implements ClusterObserver {
         }
 
         @Override
-        public void written(GroupId written, byte[] encoded) {
+        public void written(GroupId written, ReplicaRecord whole) {
             recordsWritten++;
-            GroupRecord record = decode(written, encoded);
+            GroupRecord record = ofGroup(written, whole);
             if (record instanceof GroupRecord.Appended(var added)
                     && added.stream().anyMatch(ProtocolRecorder::changesMembers)) {
                 end(); // Whose members stay the specification explains.

@@ -1,0 +1,213 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.StreamEntry;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.SimulatedNode;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Checks that nobody relies on a store or a change log for more than it has flushed.
+ *
+ * <ul>
+ *   <li>What a replica reports as flushed, takes as a whole snapshot, or cuts off its log is on the
+ *       disk in its store, and in its change log as far as a stream tells of it.
+ *   <li>A leader lets members cut only what two stores have flushed.
+ *   <li>A change log skips no entry that a stream tells of, unless it is told that it lacks it.
+ * </ul>
+ */
+final class FlushChecker {
+    static final String NAME = "flushes";
+
+    private final Violations violations;
+
+    /** The last LSN that each store has ever flushed, by group. */
+    private final Map<GroupId, Map<NodeId, Long>> everFlushed = new HashMap<>();
+
+    /** Where groups were split off: up to there the log of the parent stands in for a flush. */
+    private final Map<GroupId, Long> splitLsns = new HashMap<>();
+
+    /** The entries that streams tell of. */
+    private final Map<GroupId, NavigableSet<Long>> told = new HashMap<>();
+
+    FlushChecker(Violations violations) {
+        this.violations = violations;
+    }
+
+    ShardWatch watchOf(SimulatedNode node) {
+        return new Watch(node);
+    }
+
+    private long lastTold(GroupId group, long toLsn) {
+        NavigableSet<Long> lsns = told.get(group);
+        Long last = lsns == null ? null : lsns.floor(toLsn);
+        return last == null ? 0 : last;
+    }
+
+    /** What a leader has let members cut. */
+    private record Cut(Ballot ballot, long lsn) {}
+
+    /** The last chunk of a snapshot, by the answer that takes it. */
+    private record LastChunk(NodeId sender, SnapshotMessage.SnapshotTaken answer) {}
+
+    private final class Watch implements ShardWatch {
+        private final SimulatedNode node;
+
+        /** The highest of this run: a message may leave after the items were given up. */
+        private final Map<Long, Long> flushedLsns = new HashMap<>();
+
+        private final Map<Long, Long> keptLsns = new HashMap<>();
+        private final Map<Long, Long> unflushedKeptLsns = new HashMap<>();
+        private final Map<GroupId, Cut> cuts = new HashMap<>();
+        private final Map<LastChunk, Long> snapshotLsns = new HashMap<>();
+
+        Watch(SimulatedNode node) {
+            this.node = node;
+        }
+
+        @Override
+        public void starting(Map<Long, Long> found) {
+            keptLsns.putAll(found);
+        }
+
+        @Override
+        public void storeDurable(Map<Long, StorePosition> positions) {
+            positions.forEach((group, position) -> {
+                long lsn = position.appliedLsn();
+                if (lsn > flushedLsns.getOrDefault(group, 0L)) {
+                    flushedLsns.put(group, lsn);
+                    everFlushed
+                            .computeIfAbsent(new GroupId(group), _ -> new HashMap<>())
+                            .merge(node.id(), lsn, Math::max);
+                }
+            });
+        }
+
+        @Override
+        public void applying(StoreBatch batch) {
+            batch.child()
+                    .ifPresent(child ->
+                            splitLsns.put(new GroupId(child.groupId()), child.appliedLsn()));
+        }
+
+        @Override
+        public void kept(GroupId group, LogEntry entry) {
+            long previous = lastTold(group, entry.lsn() - 1);
+            if (previous > givenLsn(group)) {
+                violated(
+                        group,
+                        "gives its change log LSN %d without %d".formatted(entry.lsn(), previous));
+            }
+            if (StreamEntry.isTold(entry)) {
+                told.computeIfAbsent(group, _ -> new TreeSet<>()).add(entry.lsn());
+            }
+            keptFrom(group, entry.lsn());
+        }
+
+        private long givenLsn(GroupId group) {
+            return unflushedKeptLsns.getOrDefault(
+                    group.value(), keptLsns.getOrDefault(group.value(), 0L));
+        }
+
+        @Override
+        public void keptFrom(GroupId group, long lsn) {
+            unflushedKeptLsns.put(group.value(), Math.max(lsn, givenLsn(group)));
+        }
+
+        @Override
+        public void changesDurable() {
+            keptLsns.putAll(unflushedKeptLsns);
+            unflushedKeptLsns.clear();
+        }
+
+        @Override
+        public void arriving(Envelope envelope) {
+            if (envelope.message() instanceof SnapshotMessage.SnapshotChunk chunk && chunk.last()) {
+                var answer =
+                        new SnapshotMessage.SnapshotTaken(
+                                chunk.group(), chunk.snapshotId(), chunk.index());
+                snapshotLsns.put(new LastChunk(envelope.from().node(), answer), chunk.lsn());
+            }
+        }
+
+        @Override
+        public void leaving(Envelope envelope) {
+            switch (envelope.message()) {
+                case Message.Replication(var group, GroupMessage.Accepted accepted) ->
+                        checkFlushed(group, accepted.flushedLsn(), "reports a flush");
+                case Message.Replication(var group, GroupMessage.Behind behind)
+                        when behind.tryFromLsn() != GroupMessage.Behind.NOWHERE ->
+                        checkFlushed(group, behind.flushedLsn(), "reports a flush");
+                case Message.Replication(var group, GroupMessage.Accept accept) ->
+                        checkCut(group, accept);
+                case SnapshotMessage.SnapshotTaken taken -> {
+                    Long lsn = snapshotLsns.remove(new LastChunk(envelope.to().node(), taken));
+                    if (lsn != null) {
+                        checkFlushed(taken.group(), lsn, "takes a snapshot");
+                    }
+                }
+                default -> {}
+            }
+        }
+
+        @Override
+        public void shown(ReplicaStatus replica) {
+            if (replica.whole()) {
+                checkFlushed(replica.group(), replica.baseLsn(), "has cut its log");
+            }
+        }
+
+        private void checkFlushed(GroupId group, long lsn, String what) {
+            long flushedLsn = flushedLsns.getOrDefault(group.value(), 0L);
+            long keptLsn = keptLsns.getOrDefault(group.value(), 0L);
+            if (lsn > flushedLsn && lsn > splitLsns.getOrDefault(group, 0L)) {
+                violated(
+                        group,
+                        "%s up to LSN %d; its store has flushed %d"
+                                .formatted(what, lsn, flushedLsn));
+            } else if (lastTold(group, lsn) > keptLsn) {
+                violated(
+                        group,
+                        "%s up to LSN %d; its change log has flushed %d"
+                                .formatted(what, lsn, keptLsn));
+            }
+        }
+
+        /** A leader begins with its own base, which a snapshot may have put anywhere. */
+        private void checkCut(GroupId group, GroupMessage.Accept accept) {
+            long lsn = accept.trimLsn();
+            Cut before = cuts.put(group, new Cut(accept.ballot(), lsn));
+            if (before == null
+                    || !before.ballot().equals(accept.ballot())
+                    || lsn <= Math.max(before.lsn(), splitLsns.getOrDefault(group, 0L))) {
+                return;
+            }
+            Collection<Long> stores = everFlushed.getOrDefault(group, Map.of()).values();
+            if (stores.stream().filter(flushed -> flushed >= lsn).count() < 2) {
+                violated(
+                        group,
+                        "has logs cut up to LSN %d, which no two stores have flushed"
+                                .formatted(lsn));
+            }
+        }
+
+        private void violated(GroupId group, String what) {
+            violations.add(
+                    NAME, "the replica of group %s on %s %s".formatted(group, node.name(), what));
+        }
+    }
+}

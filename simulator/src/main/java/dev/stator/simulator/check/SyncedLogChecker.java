@@ -1,0 +1,304 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.SimulatedNode;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Checks that nobody relies on a record before the WAL has synced it. A mistake here shows at once,
+ * where clients would see it only after a power failure at that very moment.
+ *
+ * <ul>
+ *   <li>Promises, acceptances, a leader's entries and the answers to auto-admin leave only after
+ *       the sync of what they vouch for.
+ *   <li>A leader has the promises of a quorum, and commits only what a quorum has synced.
+ *   <li>A replica's items are deleted only after the sync of its tombstone.
+ *   <li>A start finds every log as it was synced.
+ * </ul>
+ */
+final class SyncedLogChecker {
+    static final String NAME = "synced logs";
+
+    private final Violations violations;
+
+    /** The last LSN that a replica has ever synced of the entries of a ballot. */
+    private final Map<Stretch, Long> syncedLsns = new HashMap<>();
+
+    /** The latest run of each shard that has started. */
+    private final Map<Shard, Watch> runs = new HashMap<>();
+
+    private record Stretch(NodeId node, GroupId group, Ballot ballot) {}
+
+    private record Shard(NodeId node, int index) {}
+
+    private record Written(GroupId group, ReplicaRecord record) {}
+
+    /**
+     * What a replica's records add up to.
+     *
+     * @param endsWithPromise whether the last of them is the promise
+     */
+    private record Log(Ballot promised, long lastLsn, Ballot lastBallot, boolean endsWithPromise) {
+        Log after(GroupRecord record) {
+            return switch (record) {
+                case GroupRecord.Promised(Ballot ballot) ->
+                        new Log(ballot, lastLsn, lastBallot, true);
+                case GroupRecord.Appended(var entries) -> with(entries);
+                case GroupRecord.Checkpoint checkpoint -> of(checkpoint);
+            };
+        }
+
+        static Log of(GroupRecord.Checkpoint state) {
+            return new Log(state.promised(), state.baseLsn(), state.baseBallot(), false)
+                    .with(state.entries());
+        }
+
+        private Log with(List<LogEntry> entries) {
+            return entries.isEmpty()
+                    ? this
+                    : new Log(promised, entries.getLast().lsn(), entries.getLast().ballot(), false);
+        }
+
+        boolean bears(GroupMessage message) {
+            boolean isPromised = !message.ballot().isAbove(promised);
+            return switch (message) {
+                case GroupMessage.Promise promise -> isPromised && mayBeDescribedBy(promise);
+                case GroupMessage.Accepted accepted -> isPromised && accepted.lsn() <= lastLsn;
+                default -> isPromised;
+            };
+        }
+
+        private boolean mayBeDescribedBy(GroupMessage.Promise promise) {
+            return !endsWithPromise
+                    || !promised.equals(promise.ballot())
+                    || (promise.lastLsn() == lastLsn && promise.lastBallot().equals(lastBallot));
+        }
+    }
+
+    /** Who has promised a ballot to its owner. */
+    private record Votes(Ballot ballot, Set<NodeId> voters) {}
+
+    SyncedLogChecker(Violations violations) {
+        this.violations = violations;
+    }
+
+    ShardWatch watchOf(SimulatedNode node, int shard) {
+        return new Watch(node, shard);
+    }
+
+    private final class Watch implements ShardWatch {
+        private final SimulatedNode node;
+        private final int shard;
+        private final long wipes;
+        private final Map<GroupId, Log> synced = new HashMap<>();
+        private final ArrayDeque<Written> unsynced = new ArrayDeque<>();
+        private final Map<GroupId, Votes> votes = new HashMap<>();
+
+        /** Each leader as it was shown last. */
+        private final Map<GroupId, ReplicaStatus> leaders = new HashMap<>();
+
+        /** Calls to drop a replica that the WAL had when they came. */
+        private final Set<Message.ReplicaDropped> drops = new HashSet<>();
+
+        private long syncedRecords;
+
+        Watch(SimulatedNode node, int shard) {
+            this.node = node;
+            this.shard = shard;
+            this.wipes = node.wipes();
+        }
+
+        @Override
+        public void recovered(GroupId group, ReplicaRecord record) {
+            take(group, record);
+        }
+
+        @Override
+        public void starting(Map<Long, Long> keptLsns) {
+            Watch before = runs.put(new Shard(node.id(), shard), this);
+            if (before == null || before.wipes != wipes || node.damaged()) {
+                return;
+            }
+            Set<GroupId> groups = new TreeSet<>(synced.keySet());
+            groups.addAll(before.synced.keySet());
+            before.unsynced.forEach(written -> groups.remove(written.group()));
+            for (GroupId group : groups) {
+                Log was = before.synced.get(group);
+                if (was == null || !was.equals(synced.get(group))) {
+                    violated(group, "starts again after it had synced " + was);
+                }
+            }
+        }
+
+        @Override
+        public void written(GroupId group, ReplicaRecord record) {
+            unsynced.add(new Written(group, record));
+        }
+
+        @Override
+        public void durable(long records) {
+            for (; syncedRecords < records; syncedRecords++) {
+                Written next = unsynced.remove();
+                take(next.group(), next.record());
+            }
+        }
+
+        private void take(GroupId group, ReplicaRecord record) {
+            switch (record) {
+                case ReplicaRecord.Hosted(var _, var state) -> {
+                    synced.put(group, Log.of(state));
+                    holds(group, state.baseBallot(), state.baseLsn());
+                    state.entries().forEach(entry -> holds(group, entry.ballot(), entry.lsn()));
+                }
+                case ReplicaRecord.Progress(GroupRecord progress) -> {
+                    synced.computeIfPresent(group, (_, log) -> log.after(progress));
+                    if (progress instanceof GroupRecord.Appended(var entries)) {
+                        entries.forEach(entry -> holds(group, entry.ballot(), entry.lsn()));
+                    }
+                }
+                case ReplicaRecord.Dropped _ -> synced.remove(group);
+                case ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ -> {}
+            }
+        }
+
+        private void holds(GroupId group, Ballot ballot, long lsn) {
+            syncedLsns.merge(new Stretch(node.id(), group, ballot), lsn, Math::max);
+        }
+
+        @Override
+        public void arriving(Envelope envelope) {
+            if (envelope.message()
+                    instanceof Message.Replication(var group, GroupMessage.Promise promise)) {
+                Votes known = votes.get(group);
+                if (known != null && known.ballot().equals(promise.ballot())) {
+                    known.voters().add(envelope.from().node());
+                }
+            } else if (envelope.message() instanceof Message.DropReplica(long callId, var group)
+                    && synced.containsKey(group)) {
+                drops.add(new Message.ReplicaDropped(callId, group));
+            }
+        }
+
+        @Override
+        public void leaving(Envelope envelope) {
+            switch (envelope.message()) {
+                case Message.Replication(var group, var message) -> leaving(group, message);
+                case Message.ReplicaHosted(var _, var group) -> {
+                    if (!synced.containsKey(group) && beginsUnsynced(group)) {
+                        violated(group, "is said to be hosted");
+                    }
+                }
+                case Message.ReplicaDropped dropped -> {
+                    if (drops.remove(dropped) && synced.containsKey(dropped.group())) {
+                        violated(dropped.group(), "is said to be dropped");
+                    }
+                }
+                default -> {}
+            }
+        }
+
+        /** As a first member does; one that joins or is split off begins with a base. */
+        private boolean beginsUnsynced(GroupId group) {
+            return unsynced.stream()
+                    .anyMatch(written ->
+                            written.group().equals(group)
+                                    && written.record()
+                                            instanceof ReplicaRecord.Hosted(var _, var state)
+                                    && state.baseLsn() == 0);
+        }
+
+        private void leaving(GroupId group, GroupMessage message) {
+            switch (message) {
+                case GroupMessage.Prepare(Ballot ballot, var _) -> {
+                    Votes known = votes.get(group);
+                    if (known == null || !known.ballot().equals(ballot)) {
+                        votes.put(group, new Votes(ballot, new HashSet<>(List.of(node.id()))));
+                    }
+                }
+                case GroupMessage.Promise _, GroupMessage.Accepted _, GroupMessage.Accept _ -> {
+                    Log log = synced.get(group);
+                    if (log == null || !log.bears(message)) {
+                        violated(group, "sends " + message);
+                    }
+                }
+                default -> {}
+            }
+        }
+
+        @Override
+        public void applying(StoreBatch batch) {
+            GroupId group = new GroupId(batch.groupId());
+            if (batch.removesPosition() && synced.containsKey(group)) {
+                violated(group, "deletes its items");
+            }
+        }
+
+        @Override
+        public void shown(ReplicaStatus replica) {
+            if (!replica.leads()) {
+                leaders.remove(replica.group());
+                return;
+            }
+            ReplicaStatus before = leaders.put(replica.group(), replica);
+            if (before == null || !before.leaderBallot().equals(replica.leaderBallot())) {
+                checkElected(replica);
+            } else if (replica.committedLsn() > before.committedLsn()
+                    && !isSynced(replica, replica.configuration())
+                    // The commit of one configuration brings the next in the same event.
+                    && !isSynced(replica, before.configuration())) {
+                violated(
+                        replica.group(),
+                        "commits LSN %d, which no quorum has synced"
+                                .formatted(replica.committedLsn()));
+            }
+        }
+
+        private void checkElected(ReplicaStatus leader) {
+            Votes known = votes.get(leader.group());
+            Set<NodeId> voters =
+                    known != null && known.ballot().equals(leader.leaderBallot())
+                            ? known.voters()
+                            : Set.of(node.id());
+            if (!Quorums.agree(leader.configuration(), voters::contains)) {
+                violated(leader.group(), "leads without the promises of a quorum");
+            }
+        }
+
+        /** A leader commits earlier entries only together with one of its own ballot. */
+        private boolean isSynced(ReplicaStatus leader, Configuration configuration) {
+            return Quorums.agree(
+                    configuration,
+                    member ->
+                            syncedLsns.getOrDefault(
+                                            new Stretch(
+                                                    member, leader.group(), leader.leaderBallot()),
+                                            0L)
+                                    >= leader.committedLsn());
+        }
+
+        private void violated(GroupId group, String what) {
+            violations.add(
+                    NAME,
+                    "the replica of group %s on %s %s; its WAL has %s"
+                            .formatted(group, node.name(), what, synced.get(group)));
+        }
+    }
+}
