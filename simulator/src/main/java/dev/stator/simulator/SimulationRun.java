@@ -67,6 +67,9 @@ public final class SimulationRun {
     private static final int INDEXED_PARTITIONS_MAX = 20;
     private static final int EXPIRING_PARTITIONS_MAX = 14;
 
+    /** The feature level reaches the highest about when the faults stop. */
+    private static final int LEVEL_STEPS = 6;
+
     /** Where shards of streams must end. */
     private static final long SHARD_MILLIS = 3_000;
 
@@ -128,6 +131,13 @@ public final class SimulationRun {
                         options.bug());
         this.cluster =
                 new SimulatedCluster(simulation, setup, watching.watch(checkers, simulation::stop));
+        if (options.bug() == PlantedBug.NONE
+                ? swarm.climbing()
+                : options.bug() == PlantedBug.RUN_AHEAD_OF_LEVEL) {
+            cluster.versions()
+                    .climb(simulation, START_NANOS + options.faultSeconds() * SECOND / LEVEL_STEPS);
+            checkers.levels().beginAt(cluster.versions().offered());
+        }
         this.workload = new Workload(cluster, checkers);
         this.nemesis = new Nemesis(cluster, swarm, options.strikesMax());
         this.large =

@@ -29,6 +29,18 @@ class PlantedBugTest {
 
     private static final Map<PlantedBug, Search> SEARCHES = searches();
 
+    /**
+     * Mistakes that are to be seen at the ports, before any client suffers; and by which checker.
+     */
+    private static final Map<PlantedBug, String> SEEN_AT_PORTS =
+            Map.of(
+                    PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, "synced logs",
+                    PlantedBug.FORGET_PROMISES, "synced logs",
+                    PlantedBug.CUT_UNFLUSHED_LOG, "flushes",
+                    PlantedBug.TRUST_EXPIRED_LEASE, "grants",
+                    PlantedBug.NO_SILENCE_AFTER_RESTART, "grants",
+                    PlantedBug.RUN_AHEAD_OF_LEVEL, "feature level");
+
     /** Each begins with a seed that shows the mistake, and is short until histories change. */
     private static Map<PlantedBug, Search> searches() {
         Map<PlantedBug, Search> searches = new EnumMap<>(PlantedBug.class);
@@ -45,19 +57,14 @@ class PlantedBugTest {
             searches.put(bug, Search.anyFaults(2, 60));
         }
         searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(5, 60));
-        searches.put(PlantedBug.FORGET_PROMISES, Search.anyFaults(5, 60));
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(5, 60));
-        searches.put(PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, Search.anyFaults(15, 60));
-        searches.put(PlantedBug.TRUST_EXPIRED_LEASE, Search.anyFaults(4, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(8, 60));
         // Some need a turn of events that only some faults bring about.
-        searches.put(PlantedBug.CUT_UNFLUSHED_LOG, new Search(61, 60, List.of(Fault.CRASH)));
         searches.put(
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));
         searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(3, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SKIP_FRAME_CHECKSUM, new Search(1, 5, List.of(Fault.CORRUPT)));
-        searches.put(PlantedBug.NO_SILENCE_AFTER_RESTART, new Search(4, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(4, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(2, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(7, 30, List.of(Fault.HUNT)));
@@ -101,6 +108,10 @@ class PlantedBugTest {
                                 search.firstSeed() + search.seedsMax() - 1,
                                 () -> true);
         assertThat(caught).as("%s in %d seeds", bug, search.seedsMax()).isPresent();
+        if (SEEN_AT_PORTS.containsKey(bug)) {
+            assertThat(caught.orElseThrow().violations().getFirst().checker())
+                    .isEqualTo(SEEN_AT_PORTS.get(bug));
+        }
         System.out.printf("%s is caught at seed %d%n", bug, caught.orElseThrow().seed());
     }
 

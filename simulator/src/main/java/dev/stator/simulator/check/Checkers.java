@@ -4,6 +4,7 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Envelope;
 import dev.stator.model.history.History;
 import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
@@ -32,6 +33,7 @@ public final class Checkers implements ClusterObserver {
     private final RoleChecker roles;
     private final SyncedLogChecker syncedLogs;
     private final FlushChecker flushes;
+    private final LevelChecker levels;
     private final ProgressChecker progress;
     private final IndexChecker indexes;
     private final StreamChecker streams;
@@ -65,6 +67,7 @@ public final class Checkers implements ClusterObserver {
         this.roles = new RoleChecker(simulation, violations);
         this.syncedLogs = new SyncedLogChecker(violations);
         this.flushes = new FlushChecker(violations);
+        this.levels = new LevelChecker(violations);
         this.progress = new ProgressChecker(simulation, violations);
     }
 
@@ -106,6 +109,10 @@ public final class Checkers implements ClusterObserver {
 
     public ServingLeaderChecker serving() {
         return serving;
+    }
+
+    public LevelChecker levels() {
+        return levels;
     }
 
     public ProgressChecker progress() {
@@ -188,7 +195,13 @@ public final class Checkers implements ClusterObserver {
         return List.of(
                 syncedLogs.watchOf(node, shard),
                 flushes.watchOf(node),
+                levels,
                 new GrantChecker(node, violations));
+    }
+
+    @Override
+    public void sent(Envelope envelope) {
+        levels.sent(envelope.message());
     }
 
     @Override

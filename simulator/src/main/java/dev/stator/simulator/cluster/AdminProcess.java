@@ -60,6 +60,16 @@ final class AdminProcess {
         @Override
         public void keyNamed(TableDescriptor table) {}
 
+        @Override
+        public int offeredLevel() {
+            return process.node().cluster().versions().offered();
+        }
+
+        @Override
+        public void levelInForce(int level) {
+            process.node().cluster().versions().tell(level);
+        }
+
         /** Some machines are full, nearly full or busy, by their identities. */
         @Override
         public NodeUsage usage() {

@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.Envelope;
 import dev.stator.replication.GroupId;
 import java.util.List;
 
@@ -18,6 +19,9 @@ public interface ClusterObserver {
      * changed ({@link ShardFocus}).
      */
     void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas);
+
+    /** Any role of a node gives its transport a message. */
+    default void sent(Envelope envelope) {}
 
     /** A replica has handed a batch of changes to the node's store. */
     void applied(SimulatedNode node, StoreBatch batch);

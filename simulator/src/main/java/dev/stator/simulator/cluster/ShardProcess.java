@@ -528,7 +528,10 @@ final class ShardProcess implements ShardPort {
 
     @Override
     public int featureLevel() {
-        return process.node().cluster().setup().usual().snapshotLevel();
+        SimulatedCluster cluster = process.node().cluster();
+        return process.node().bug() == PlantedBug.RUN_AHEAD_OF_LEVEL
+                ? cluster.versions().told() + 1
+                : Math.min(cluster.setup().usual().snapshotLevel(), cluster.versions().told());
     }
 
     @Override

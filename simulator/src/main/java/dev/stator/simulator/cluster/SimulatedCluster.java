@@ -3,8 +3,10 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
@@ -99,6 +101,7 @@ public final class SimulatedCluster {
     private final ClusterObserver observer;
     private final TableNews tableNews = new TableNews();
     private final ShardFocus.Leaders leaders = new ShardFocus.Leaders();
+    private final Versions versions = new Versions();
     private final MessageWatch watch;
     private final NodeList founders;
     private int partitionsMax;
@@ -178,6 +181,10 @@ public final class SimulatedCluster {
     /** Where all routers see at once what any MemDS node learns, as in the embedded cluster. */
     Optional<TableNews> sharedTableNews() {
         return setup.usual().sharesNews() ? Optional.of(tableNews) : Optional.empty();
+    }
+
+    public Versions versions() {
+        return versions;
     }
 
     ShardFocus.Leaders leaders() {
@@ -357,6 +364,18 @@ public final class SimulatedCluster {
 
     private final class Delivery implements SimulatedNetwork.Receiver {
         @Override
+        public boolean takes(Envelope envelope) {
+            observer.sent(envelope);
+            boolean takes =
+                    versions.isUnderstood(envelope.message())
+                            || envelope.from().node().equals(envelope.to().node());
+            if (!takes && envelope.from().role() == Address.Role.ROUTER) {
+                simulation.after(0, () -> notUnderstood(envelope));
+            }
+            return takes;
+        }
+
+        @Override
         public void deliver(Envelope envelope, RunHistory sender) {
             SimulatedCluster.this.deliver(envelope, sender);
         }
@@ -371,6 +390,17 @@ public final class SimulatedCluster {
             SimulatedNode losing = node(sender);
             Address router = new Address(sender, Address.Role.ROUTER, 0);
             network.notice(router, receiver, () -> losing.disconnected(receiver));
+        }
+    }
+
+    /** A router is answered as the older node would if it knew the request. */
+    private void notUnderstood(Envelope envelope) {
+        SimulatedNode calling = node(envelope.from().node());
+        if (envelope.message() instanceof AdminMessage.AdminCall(long callId, var request)) {
+            var answer = new AdminMessage.AdminAnswer(callId, FeatureLevel.answerOfOlder(request));
+            calling.answerRouter(new Envelope(envelope.to(), envelope.from(), answer));
+        } else {
+            calling.undelivered(envelope);
         }
     }
 

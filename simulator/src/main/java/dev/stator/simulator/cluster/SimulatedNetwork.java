@@ -41,6 +41,9 @@ public final class SimulatedNetwork {
 
     /** What becomes of messages. */
     interface Receiver {
+        /** A message is sent; false where the sender's transport holds it back. */
+        boolean takes(Envelope envelope);
+
         /**
          * @param sender the run of the node that has sent it
          */
@@ -173,6 +176,9 @@ public final class SimulatedNetwork {
     }
 
     void send(Envelope envelope) {
+        if (!receiver.takes(envelope)) {
+            return;
+        }
         NodeId from = envelope.from().node();
         NodeId to = envelope.to().node();
         if (from.equals(to)) {

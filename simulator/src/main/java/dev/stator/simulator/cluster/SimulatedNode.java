@@ -637,6 +637,14 @@ public final class SimulatedNode {
         return true;
     }
 
+    /** An answer that the node's own transport gives. */
+    void answerRouter(Envelope envelope) {
+        NodeProcess current = process;
+        if (current != null && current.started()) {
+            current.run(() -> current.router().receive(envelope));
+        }
+    }
+
     void undelivered(Envelope envelope) {
         if (process != null) {
             NodeProcess current = process;

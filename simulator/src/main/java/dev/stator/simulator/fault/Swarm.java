@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
  * @param specialized whether each node has one role only
  * @param backlogs whether members that lag catch up from files
  * @param expiring whether there is a table whose items expire
+ * @param climbing whether the cluster begins at an old feature level, which rises among the faults
  */
 public record Swarm(
         List<Fault> lots,
@@ -47,7 +48,8 @@ public record Swarm(
         boolean specialized,
         UsualConditions usual,
         boolean backlogs,
-        boolean expiring) {
+        boolean expiring,
+        boolean climbing) {
     private static final long MILLIS = 1_000_000;
     private static final int WEIGHT_MAX = 4;
 
@@ -69,6 +71,7 @@ public record Swarm(
     private static final int SPLITTING_ONE_IN = 3;
     private static final int BACKLOGS_ONE_IN = 3;
     private static final int EXPIRING_ONE_IN = 4;
+    private static final int CLIMBING_ONE_IN = 3;
     private static final int SPLIT_WINDOWS = 4;
     private static final int SPLIT_WINDOW_MILLIS = 300;
     private static final int SMALL_LIMITS_ONE_IN = 3;
@@ -187,7 +190,8 @@ public record Swarm(
                 specialized,
                 varied(usual, random),
                 random.nextInt(BACKLOGS_ONE_IN) == 0,
-                random.nextInt(EXPIRING_ONE_IN) == 0);
+                random.nextInt(EXPIRING_ONE_IN) == 0,
+                random.nextInt(CLIMBING_ONE_IN) == 0);
     }
 
     /**
@@ -214,6 +218,7 @@ public record Swarm(
                 false,
                 usual,
                 backlogs,
+                false,
                 false);
     }
 

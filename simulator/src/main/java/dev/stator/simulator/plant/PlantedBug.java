@@ -54,6 +54,7 @@ public enum PlantedBug {
     REPEAT_RECORDS_AT_SPLIT("the last records before a split are in the shards after it, too"),
     EXPIRE_RENEWED_ITEM("an item that was found to have expired is deleted though it was renewed"),
     FORGET_FOUND_EXPIRIES("items that are older than the table's time to live never expire"),
+    RUN_AHEAD_OF_LEVEL("shards write and send what the next feature level brings"),
     KEEP_OLD_EXPIRIES(
             "a write that moves an item's time leaves the old one in the order of expiry");
 
@@ -102,7 +103,7 @@ public enum PlantedBug {
 
     /** Whether the mistake shows only in global indexes. */
     public boolean needsIndexes() {
-        return this == SKIP_SWEEP;
+        return this == SKIP_SWEEP || this == RUN_AHEAD_OF_LEVEL;
     }
 
     /** Whether the mistake shows only where items expire. */
