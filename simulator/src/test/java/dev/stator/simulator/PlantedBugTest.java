@@ -34,12 +34,20 @@ class PlantedBugTest {
      */
     private static final Map<PlantedBug, String> SEEN_AT_PORTS =
             Map.of(
-                    PlantedBug.ACKNOWLEDGE_BEFORE_SYNC, "synced logs",
-                    PlantedBug.FORGET_PROMISES, "synced logs",
-                    PlantedBug.CUT_UNFLUSHED_LOG, "flushes",
-                    PlantedBug.TRUST_EXPIRED_LEASE, "grants",
-                    PlantedBug.NO_SILENCE_AFTER_RESTART, "grants",
-                    PlantedBug.RUN_AHEAD_OF_LEVEL, "feature level");
+                    PlantedBug.ACKNOWLEDGE_BEFORE_SYNC,
+                    "synced logs",
+                    PlantedBug.FORGET_PROMISES,
+                    "synced logs",
+                    PlantedBug.CUT_UNFLUSHED_LOG,
+                    "flushes",
+                    PlantedBug.TRUST_EXPIRED_LEASE,
+                    "grants",
+                    PlantedBug.NO_SILENCE_AFTER_RESTART,
+                    "grants",
+                    PlantedBug.SKIP_INDEX_CHANGE,
+                    "feeds",
+                    PlantedBug.RUN_AHEAD_OF_LEVEL,
+                    "feature level");
 
     /** Each begins with a seed that shows the mistake, and is short until histories change. */
     private static Map<PlantedBug, Search> searches() {

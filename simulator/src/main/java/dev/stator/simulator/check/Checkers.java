@@ -33,6 +33,7 @@ public final class Checkers implements ClusterObserver {
     private final RoleChecker roles;
     private final SyncedLogChecker syncedLogs;
     private final FlushChecker flushes;
+    private final FeedChecker feeds;
     private final LevelChecker levels;
     private final ProgressChecker progress;
     private final IndexChecker indexes;
@@ -68,6 +69,7 @@ public final class Checkers implements ClusterObserver {
         this.syncedLogs = new SyncedLogChecker(violations);
         this.flushes = new FlushChecker(violations);
         this.levels = new LevelChecker(violations);
+        this.feeds = new FeedChecker(violations);
         this.progress = new ProgressChecker(simulation, violations);
     }
 
@@ -195,6 +197,7 @@ public final class Checkers implements ClusterObserver {
         return List.of(
                 syncedLogs.watchOf(node, shard),
                 flushes.watchOf(node),
+                feeds.watch(),
                 levels,
                 new GrantChecker(node, violations));
     }

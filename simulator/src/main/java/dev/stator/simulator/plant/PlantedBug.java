@@ -44,6 +44,7 @@ public enum PlantedBug {
     RESUME_ANOTHER_SNAPSHOT("a copy goes on from another snapshot as if that were its own"),
     KEEP_ENTRY_WITHOUT_CONTENT(
             "a member that lags is sent from files an entry without its command"),
+    SKIP_INDEX_CHANGE("an index is told of change records without the last change that follows"),
     SKIP_SWEEP("the repair of an index leaves the entries that no item has any more"),
     END_SHARDS_EARLY(
             "a shard of a stream is said to have ended before entries that its readers have seen"),
@@ -103,7 +104,7 @@ public enum PlantedBug {
 
     /** Whether the mistake shows only in global indexes. */
     public boolean needsIndexes() {
-        return this == SKIP_SWEEP || this == RUN_AHEAD_OF_LEVEL;
+        return this == SKIP_SWEEP || this == SKIP_INDEX_CHANGE || this == RUN_AHEAD_OF_LEVEL;
     }
 
     /** Whether the mistake shows only where items expire. */
@@ -148,6 +149,7 @@ public enum PlantedBug {
             case COUNT_FORMER_MEMBERS -> new CountsFormerMembers(gate);
             case RESUME_ANOTHER_SNAPSHOT -> new ResumesAnotherSnapshot();
             case KEEP_ENTRY_WITHOUT_CONTENT -> new Rewriting.EmptiesKeptEntries();
+            case SKIP_INDEX_CHANGE -> new Rewriting.SkipsIndexChanges();
             case SKIP_SWEEP -> new Rewriting.ListsNoEntries();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
             case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();

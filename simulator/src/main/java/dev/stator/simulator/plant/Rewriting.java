@@ -1,11 +1,14 @@
 package dev.stator.simulator.plant;
 
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
+import dev.stator.model.Bytes;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
@@ -105,6 +108,31 @@ final class Rewriting {
                     new LogEntry(
                             last.lsn(), last.ballot(), LogEntry.Kind.BALLOT_START, new byte[0]));
             return kept;
+        }
+    }
+
+    /** Each piece for an index lacks its last change. */
+    static final class SkipsIndexChanges implements ShardPlant {
+        @Override
+        public Envelope leaving(Envelope envelope) {
+            if (envelope.message() instanceof IndexMessage.TakeChanges piece
+                    && piece.command().size() > 0
+                    && CommandCodec.decode(piece.command().unsafeArray())
+                            instanceof Command.IndexChanges(var source, var position, var changes)
+                    && !changes.isEmpty()) {
+                Command fewer =
+                        new Command.IndexChanges(
+                                source, position, changes.subList(0, changes.size() - 1));
+                Message told =
+                        new IndexMessage.TakeChanges(
+                                piece.callId(),
+                                piece.group(),
+                                source,
+                                piece.from(),
+                                Bytes.wrap(CommandCodec.encode(fewer)));
+                return new Envelope(envelope.from(), envelope.to(), told);
+            }
+            return envelope;
         }
     }
 

@@ -26,6 +26,7 @@ import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
+import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -63,6 +64,8 @@ final class BusyPartition implements ClusterObserver {
     final Simulation simulation;
     private final SplittableRandom random;
     final Violations violations;
+    private final SyncedLogChecker syncedLogs;
+    private final FlushChecker flushes;
     private final LogAgreementChecker log;
     private final SimulatedCluster cluster;
     final SimulatedNode receiver;
@@ -74,6 +77,8 @@ final class BusyPartition implements ClusterObserver {
         simulation = new Simulation(seed, new Trace(0, _ -> {}));
         random = simulation.split();
         violations = new Violations(simulation);
+        syncedLogs = new SyncedLogChecker(violations);
+        flushes = new FlushChecker(violations);
         log = new LogAgreementChecker(violations, List.of());
         cluster =
                 new SimulatedCluster(
@@ -234,6 +239,11 @@ final class BusyPartition implements ClusterObserver {
 
     long times(RareEvent event) {
         return simulation.events().times(event);
+    }
+
+    @Override
+    public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
+        return List.of(syncedLogs.watchOf(node, shard), flushes.watchOf(node));
     }
 
     @Override

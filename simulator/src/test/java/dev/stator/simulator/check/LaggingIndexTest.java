@@ -27,6 +27,7 @@ import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.MessageKind;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
+import dev.stator.simulator.cluster.ShardWatch;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -55,6 +56,7 @@ class LaggingIndexTest {
         final Simulation simulation;
         final SimulatedCluster cluster;
         final SimulatedNetwork.Sieve sieve;
+        private final Checkers checkers;
         private final SplittableRandom random;
         private long writes;
 
@@ -63,7 +65,7 @@ class LaggingIndexTest {
          */
         Lagging(long seed, PlantedBug bug, boolean backlogs) {
             simulation = new Simulation(seed, new Trace(0, _ -> {}));
-            Checkers checkers = new Checkers(simulation, new Guarantees(simulation, true));
+            checkers = new Checkers(simulation, new Guarantees(simulation, true));
             cluster =
                     new SimulatedCluster(
                             simulation,
@@ -118,6 +120,7 @@ class LaggingIndexTest {
             sieve.mend();
             writeFor(SECOND / 10);
             simulation.runFor(5 * SECOND);
+            assertThat(checkers.violations().found()).isEmpty();
             TableDescriptor table = cluster.findTable(TABLE).orElseThrow();
             List<Item> items = itemsOf(table.id());
             assertThat(items).hasSizeGreaterThan(ITEMS / 2);
@@ -138,6 +141,11 @@ class LaggingIndexTest {
                             StoreKey.itemsOf(table.value(), KeyRange.ALL),
                             (_, value) -> items.add(StoredItem.parse(value).item()));
             return items;
+        }
+
+        @Override
+        public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
+            return checkers.watchesOf(node, shard);
         }
 
         @Override

@@ -1,0 +1,219 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.ChangeRecord;
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.TableCatalog;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.IndexEntries;
+import dev.stator.model.table.KeySchema;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
+import dev.stator.simulator.cluster.ShardWatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Checks the feeds of global indexes entry by entry, from the committed logs. A change that is
+ * skipped shows at once, even where a later write to the item would hide it.
+ *
+ * <ul>
+ *   <li>The position of an index never falls, and never passes what its table has committed.
+ *   <li>An index passes a change record only with what follows from it, or to begin a repair.
+ *   <li>Change records are trimmed only once all indexes have passed them.
+ * </ul>
+ */
+final class FeedChecker {
+    static final String NAME = "feeds";
+
+    private final Violations violations;
+    private final Map<GroupId, Partition> partitions = new HashMap<>();
+
+    /** The entry under a key of an index is to be put or deleted, by a record of the table. */
+    private record Owed(long lsn, TableId index, PlacementKey key, boolean isPut) {}
+
+    private static final class Partition {
+        private final ReplicaDescriptor origin;
+        private final List<KeyRange> splitOff = new ArrayList<>();
+        private long committedLsn;
+
+        // Of a table:
+        private Optional<TableCatalog> catalog = Optional.empty();
+        private final List<Owed> owed = new ArrayList<>();
+
+        /** Of an index, by the partition of its table. */
+        private final Map<GroupId, Long> positions = new HashMap<>();
+
+        Partition(ReplicaDescriptor origin) {
+            this.origin = origin;
+        }
+
+        boolean isTargetOf(Owed change) {
+            return change.index().value() == origin.tableId()
+                    && origin.range().contains(change.key())
+                    && splitOff.stream().noneMatch(range -> range.contains(change.key()));
+        }
+
+        List<SecondaryIndex.Global> indexes() {
+            return catalog.map(TableCatalog::kept).orElse(List.of());
+        }
+    }
+
+    FeedChecker(Violations violations) {
+        this.violations = violations;
+    }
+
+    ShardWatch watch() {
+        return new Watch();
+    }
+
+    /** Finds the entry of each batch that is the first of its LSN. */
+    private final class Watch implements ShardWatch {
+        private final Map<GroupId, NavigableMap<Long, LogEntry>> logs = new HashMap<>();
+
+        @Override
+        public void recovered(GroupId group, ReplicaRecord record) {
+            written(group, record);
+        }
+
+        @Override
+        public void written(GroupId group, ReplicaRecord record) {
+            if (record instanceof ReplicaRecord.Hosted(var descriptor, var state)) {
+                partitions.computeIfAbsent(group, _ -> new Partition(descriptor));
+                note(group, state.entries());
+            } else if (record
+                    instanceof ReplicaRecord.Progress(GroupRecord.Appended(var entries))) {
+                note(group, entries);
+            }
+        }
+
+        private void note(GroupId group, List<LogEntry> entries) {
+            Partition partition = partitions.get(group);
+            if (partition != null && !entries.isEmpty()) {
+                var log = logs.computeIfAbsent(group, _ -> new TreeMap<>());
+                entries.forEach(entry -> log.put(entry.lsn(), entry));
+                log.headMap(partition.committedLsn, true).clear();
+            }
+        }
+
+        @Override
+        public void applying(StoreBatch batch) {
+            GroupId group = new GroupId(batch.groupId());
+            Partition partition = partitions.get(group);
+            var log = logs.get(group);
+            LogEntry entry = log == null ? null : log.remove(batch.appliedLsn());
+            if (partition != null && entry != null && entry.lsn() > partition.committedLsn) {
+                partition.committedLsn = entry.lsn();
+                if (entry.kind() == LogEntry.Kind.COMMAND) {
+                    committed(partition, entry);
+                }
+            }
+        }
+    }
+
+    private void committed(Partition partition, LogEntry entry) {
+        switch (CommandCodec.decode(entry.payload())) {
+            case Command.TableDefined(TableCatalog catalog) ->
+                    define(partition, Optional.of(catalog));
+            case Command.SplitOff split -> split(partition, entry.lsn(), split);
+            case Command.IndexChanges changes -> taken(partition, changes);
+            case Command.RecordsTrimmed(long upToLsn, var _) ->
+                    partition.owed.stream()
+                            .filter(change -> change.lsn() <= upToLsn)
+                            .findFirst()
+                            .ifPresent(change -> violated(partition, "trims " + change));
+            default -> {
+                if (!partition.indexes().isEmpty()) {
+                    ChangeRecord.in(entry, 0).ifPresent(record -> owe(partition, record));
+                }
+            }
+        }
+    }
+
+    private static void define(Partition partition, Optional<TableCatalog> catalog) {
+        partition.catalog = catalog;
+        List<TableId> kept =
+                partition.indexes().stream().map(index -> index.placement().id()).toList();
+        partition.owed.removeIf(change -> !kept.contains(change.index()));
+    }
+
+    private void split(Partition parent, long lsn, Command.SplitOff split) {
+        Partition child =
+                new Partition(
+                        new ReplicaDescriptor(
+                                split.child(),
+                                parent.origin.tableId(),
+                                split.range(),
+                                split.members()));
+        child.committedLsn = lsn;
+        child.catalog = split.catalog();
+        child.positions.putAll(parent.positions);
+        partitions.put(split.child(), child);
+        parent.splitOff.add(split.range());
+        define(parent, split.catalog());
+    }
+
+    private static void owe(Partition source, ChangeRecord record) {
+        KeySchema tableKey = source.catalog.orElseThrow().schema().key();
+        List<Command.Change> changes = record.changes().changes();
+        for (SecondaryIndex.Global index : source.indexes()) {
+            IndexEntries entries = new IndexEntries(tableKey, index);
+            TableId id = index.placement().id();
+            for (int i = 0; i < changes.size(); i++) {
+                Optional<PlacementKey> before =
+                        record.changes().before().get(i).flatMap(entries::placementOf);
+                Optional<PlacementKey> after =
+                        changes.get(i) instanceof Command.Change.Put put
+                                ? entries.placementOf(put.item().item())
+                                : Optional.empty();
+                if (before.isPresent() && !before.equals(after)) {
+                    source.owed.add(new Owed(record.lsn(), id, before.get(), false));
+                }
+                after.ifPresent(key -> source.owed.add(new Owed(record.lsn(), id, key, true)));
+            }
+        }
+    }
+
+    private void taken(Partition target, Command.IndexChanges piece) {
+        Partition source = partitions.get(piece.source());
+        long lsn = piece.position().lsn();
+        Long before = target.positions.put(piece.source(), lsn);
+        if (source == null || lsn > source.committedLsn || (before != null && lsn < before)) {
+            violated(target, "goes from LSN %s of %s to %d".formatted(before, piece.source(), lsn));
+            return;
+        }
+        Predicate<Owed> isPassed = change -> change.lsn() <= lsn && target.isTargetOf(change);
+        boolean beginsRepair = piece.position().isInRepair() && piece.changes().isEmpty();
+        if (!beginsRepair) {
+            Map<PlacementKey, Boolean> made = new HashMap<>();
+            piece.changes()
+                    .forEach(
+                            change -> made.put(change.key(), change instanceof Command.Change.Put));
+            Map<PlacementKey, Boolean> due = new HashMap<>();
+            source.owed.stream()
+                    .filter(isPassed)
+                    .forEach(change -> due.put(change.key(), change.isPut()));
+            if (!made.entrySet().containsAll(due.entrySet())) {
+                violated(target, "skips changes of %s up to LSN %d".formatted(piece.source(), lsn));
+            }
+        }
+        source.owed.removeIf(isPassed);
+    }
+
+    private void violated(Partition partition, String what) {
+        violations.add(NAME, "group " + partition.origin.group() + " " + what);
+    }
+}
