@@ -493,4 +493,17 @@ class IndexWorkTest {
         assertThat(groups()).doesNotContainAnyElementsOf(groups);
         assertThat(index().orElseThrow().placement().id()).isNotEqualTo(placement.id());
     }
+
+    @Test
+    void anIndexIsNotActiveBeforeEveryPartitionOfItsTableHasFilledItIn() {
+        world.isBackfilled = false;
+        world.begin(add(TABLE, INDEX));
+        runUntil(() -> state().backfilling());
+        world.leaderless.add(new GroupId(record().table().partitions().getLast().groupId()));
+
+        world.isBackfilled = true;
+        world.run(LONG_ENOUGH_MILLIS);
+
+        assertThat(state().status()).isEqualTo(IndexStatus.CREATING);
+    }
 }

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
+import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
+import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -18,6 +20,7 @@ import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import java.util.List;
@@ -109,5 +112,18 @@ class SplittingTest {
                 .flatMap(asked -> ((SplitPartition) asked).table())
                 .orElseThrow()
                 .version();
+    }
+
+    /** The child would make no records, and have no shard. */
+    @Test
+    void aStreamIsNotEnabledWhileASplitMayHaveBeenMadeUnheard() {
+        splitUnheard();
+        var setting = new TableChange.StreamSetting(Optional.of(StreamViewType.KEYS_ONLY));
+
+        world.begin(new UpdateTable(ACCOUNT, "orders", setting));
+        world.run(1_000);
+
+        assertThat(record().streams()).hasSize(1);
+        assertThat(record().isStreamSettled()).isFalse();
     }
 }

@@ -4,6 +4,7 @@ import static dev.stator.core.metadata.SampleTables.NODE_A;
 import static dev.stator.core.metadata.SampleTables.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.ShardLine.Opening;
 import dev.stator.core.wire.ShardName;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the record of a table with two partitions keeps of its streams. */
+/** What the record of a table with two partitions keeps of its streams and feeds. */
 class StreamRecordTest {
     private static final TableDescriptor TABLE = active("orders", 7, 2);
     private static final GroupId LOWER = new GroupId(TABLE.partitions().getFirst().groupId());
@@ -124,5 +125,16 @@ class StreamRecordTest {
         }
         assertThat(record.streams()).hasSize(TableRecord.MAX_STREAMS);
         assertThat(record.streams().getFirst().label()).isEqualTo("2");
+    }
+
+    /** They would feed an index on nodes that have it no more. */
+    @Test
+    void partitionsAreToldOfNewMembersOfAnIndex() {
+        TableRecord indexed = TableRecord.created(SampleTables.indexed(TABLE, 8, 1), null);
+        assertThat(indexed.isDefined()).isTrue();
+
+        TableRecord moved = indexed.withMembers(each -> each.members().subList(0, 2)).orElseThrow();
+
+        assertThat(moved.isDefined()).isFalse();
     }
 }

@@ -15,8 +15,10 @@ import dev.stator.core.wire.AdminMessage.AdminRequest.ListStreams;
 import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage.DefineTable;
+import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
@@ -158,6 +160,26 @@ class StreamWorkTest {
         world.checkSettled();
     }
 
+    /** The stream would stay open for its readers, and go on in the partitions. */
+    @Test
+    void lateAnswersAboutItsBeginningDoNotEndAStream() {
+        begin();
+        done(new CreateTable(streaming(TABLE, LABEL)));
+        List<Envelope> late =
+                world.transmitted.stream()
+                        .filter(sent -> sent.message() instanceof TableDefined)
+                        .toList();
+        world.knowsIndexes = false;
+        world.begin(disable());
+        world.run(500);
+
+        late.forEach(world::transmit);
+        world.run(500);
+
+        assertThat(late).isNotEmpty();
+        assertThat(record().isStreamSettled()).isFalse();
+    }
+
     @Test
     void theAnswerToAChangeOfTheStreamComesWhenItIsDone() {
         begin();
@@ -194,6 +216,24 @@ class StreamWorkTest {
         runUntil(() -> record().isDefined());
         world.run(LONG_ENOUGH_MILLIS);
         world.checkSettled();
+    }
+
+    @Test
+    void aStreamMayBeEnabledAtEveryStepOfATimeToLive() {
+        for (int step = 1; step < 60; step += 2) {
+            SmallWorld other = new SmallWorld(step);
+            other.lead(NODE_A);
+            other.run(200);
+            other.ask(new CreateTable(wanted(TABLE)));
+            other.interruptAt = other.messagesDelivered() + step;
+            other.interrupt = () -> other.ask(NODE_A, enable());
+
+            other.begin(expire("until"));
+            other.run(2_000);
+
+            assertThat(other.store.table(ACCOUNT, TABLE).orElseThrow().streams()).hasSize(1);
+            other.checkSettled();
+        }
     }
 
     @Test

@@ -4,9 +4,14 @@ import static dev.stator.core.metadata.SampleTables.NODE_A;
 import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
 import dev.stator.core.metadata.Members;
+import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
+import dev.stator.core.wire.IndexMessage.ChangesTaken;
 import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
@@ -99,5 +104,25 @@ class FeedTargetTest {
         assertThat(target.listed(listed)).isFalse();
         assertThat(target.busy()).isTrue();
         assertThat(table.asked).containsOnly(NODE_A);
+    }
+
+    /** The partition refuses a position that names keys of another one. */
+    @Test
+    void aRepairFromBeforeASplitGoesOnWithTheOwnKeys() {
+        KeyRange lower = KeyRange.segment(0, 2);
+        var narrow =
+                new FeedTarget(
+                        table.table.leader(),
+                        new PartitionDescriptor(1, lower, GROUP.value(), on(NODE_A).members()));
+        FeedPosition whole = FeedPosition.ofRepair(5, KeyRange.ALL);
+        narrow.ask();
+        narrow.taken(new ChangesTaken(table.lastCall, GROUP, table.table.id, whole));
+
+        narrow.send(whole, List.of());
+
+        var piece = (TakeChanges) table.wire.getLast().message();
+        var changes = (Command.IndexChanges) CommandCodec.decode(piece.command().unsafeArray());
+        assertThat(piece.from()).isEqualTo(whole);
+        assertThat(changes.position().unswept()).contains(lower);
     }
 }

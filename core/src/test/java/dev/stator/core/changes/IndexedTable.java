@@ -123,9 +123,13 @@ final class IndexedTable {
      * @param local whether it has a local one
      */
     IndexedTable(boolean local) {
+        this(local, KeyRange.ALL);
+    }
+
+    IndexedTable(boolean local, KeyRange range) {
         plain = schema(local);
         wanted = plain;
-        table = new Group(1, TABLE_ID, KeyRange.ALL, plain.local());
+        table = new Group(1, TABLE_ID, range, plain.local());
         groups.put(table.id, table);
         index = newIndex(COLOR);
         table.elect();

@@ -8,58 +8,21 @@ import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a propagator feeds an index, step by step; see {@link IndexedTable}. */
-class PropagatorTest {
-    /** Of the colors, these two are in different partitions of the index. */
-    private static final String LOW = "c5";
-
-    private static final String HIGH = "c4";
-
-    private static final int BIG_CHARS = 100_000;
-
-    private final IndexedTable table = new IndexedTable();
-
-    private void checkSame() {
-        assertThat(table.indexed()).isEqualTo(table.expected());
-    }
-
-    private void defineActive() {
-        table.define(IndexStatus.ACTIVE);
-        table.settle();
-    }
-
-    /** The one piece that is under way. */
-    private Envelope onlyPiece() {
-        assertThat(table.pieces()).hasSize(1);
-        return table.pieces().getFirst();
-    }
-
-    private Replica electSource() {
-        Replica old = table.table.elect();
-        assertThat(old).isNotNull();
-        return old;
-    }
-
-    /** Commits a write and lets the feed read what to send. */
-    private void commitAndRead() {
-        table.table.commitAll();
-        table.table.leader().completeScans();
-    }
-
+class PropagatorTest extends PropagatorFixture {
     @Test
     void theTwoColorsAreInDifferentPartitions() {
         defineActive();
@@ -217,14 +180,6 @@ class PropagatorTest {
         assertThat(table.indexed()).hasSize(2);
     }
 
-    /** The new leader learns where the index is, and reads what to send. */
-    private void askOnly() {
-        while (table.pieces().isEmpty()) {
-            table.deliver(table.wire.getFirst());
-            commitAndRead();
-        }
-    }
-
     /** In place of a piece that was just proposed, an earlier one is taken: that one is lost. */
     private Envelope lastWins(Envelope early) {
         IndexedTable.Group target = table.groupOf(early);
@@ -310,10 +265,6 @@ class PropagatorTest {
         table.pass(Propagator.TRIM_NANOS);
         table.settle();
         assertThat(table.recordsLeft()).isZero();
-    }
-
-    private static boolean isFor(Envelope envelope, IndexedTable.Group group) {
-        return envelope.message() instanceof TakeChanges piece && piece.group().equals(group.id);
     }
 
     @Test
@@ -555,6 +506,38 @@ class PropagatorTest {
         assertThat(table.table.leader().records().bytes()).isPositive();
     }
 
+    /** Its partitions are dropped, and records for them would throttle the table. */
+    @Test
+    void anIndexThatIsBeingDeletedIsFedNoMore() {
+        defineActive();
+        table.define(IndexStatus.DELETING);
+
+        table.put("k", LOW);
+        table.commit();
+
+        assertThat(table.table.leader().records().bytes()).isZero();
+    }
+
+    /** As where the index was split, and the other part has all that is left to be swept. */
+    @Test
+    void aRepairEndsAtAPartitionThatHasNoneOfTheUnsweptKeys() {
+        table.define(IndexStatus.ACTIVE);
+        Optional<KeyRange> upper = Optional.of(table.target(1).descriptor.range());
+        FeedPosition left = new FeedPosition(0, PlacementKey.FIRST, true, upper);
+        TakeChanges asked = (TakeChanges) table.wire.removeFirst().message();
+        table.table
+                .leader()
+                .propagator
+                .answered(
+                        IndexedTable.OTHER_MEMBER,
+                        new ChangesTaken(asked.callId(), asked.group(), asked.source(), left));
+
+        table.deliver(table.wire.getFirst());
+        table.deliver(table.wire.getFirst());
+
+        assertThat(((TakeChanges) onlyPiece().message()).from()).isEqualTo(left);
+    }
+
     /** A split waits for that. */
     @Test
     void whatIsUntakenIsWhatTheSlowestIndexLacks() {
@@ -577,228 +560,6 @@ class PropagatorTest {
         assertThat(table.indexed()).hasSize(1);
         assertThat(propagator.untakenBytes()).isPositive();
         assertThat(propagator.knowsPositions()).isFalse();
-    }
-
-    // ---- Backfill
-
-    @Test
-    void itemsThatWereThereBeforeAreFilledInPageByPage() {
-        for (int i = 0; i < 10; i++) {
-            table.put(IndexedTable.item("k" + i, "c" + i, "x".repeat(BIG_CHARS)));
-        }
-        table.commit();
-        table.define(IndexStatus.CREATING);
-        assertThat(table.table.leader().propagator.backfilled()).isEmpty();
-        table.settle();
-        checkSame();
-        assertThat(table.indexed()).hasSize(10);
-        assertThat(table.table.leader().propagator.backfilled())
-                .containsExactly(table.index().placement().id());
-    }
-
-    /** As with binary sort keys of which one is the other and a zero. */
-    @Test
-    void aPageBeginsWithTheVeryNextKey() {
-        PlacementKey key = PlacementKey.atHash(1);
-        for (int i = 0; i < 3; i++, key = key.next()) {
-            Item item = IndexedTable.item("k" + i, LOW, "x".repeat(BIG_CHARS));
-            table.write(key, new PartitionRequest.Change.Put(item));
-        }
-        table.define(IndexStatus.CREATING);
-        table.settle();
-
-        assertThat(table.indexed()).hasSize(3);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void theNextLeaderFillsInFromWhereThePartitionIsThatHasLeast(int ahead) {
-        for (int i = 0; i < 6; i++) {
-            table.put(IndexedTable.item("k" + i, ahead == 0 ? HIGH : LOW, "x".repeat(BIG_CHARS)));
-        }
-        table.define(IndexStatus.CREATING);
-        askOnly();
-        table.pieces().stream()
-                .filter(piece -> isFor(piece, table.target(ahead)))
-                .forEach(table::deliver);
-        table.commit();
-        table.wire.clear();
-
-        electSource();
-        table.settle();
-
-        checkSame();
-    }
-
-    /** It does not know how new the items were that the index was given. */
-    @Test
-    void forTheNextLeaderAnIndexIsBackfilledOnceItHasTheRecordsSoFar() {
-        table.define(IndexStatus.CREATING);
-        table.settle();
-        table.put("k", LOW);
-        table.commit();
-        table.wire.clear();
-
-        electSource();
-        askOnly();
-
-        assertThat(table.table.leader().propagator.backfilled()).isEmpty();
-        table.settle();
-        assertThat(table.table.leader().propagator.backfilled()).hasSize(1);
-    }
-
-    @Test
-    void itemsThatWereReadInAnEarlierTermAreNotSent() {
-        table.put("k", LOW);
-        table.define(IndexStatus.CREATING);
-        List.copyOf(table.wire).forEach(table::deliver);
-        List.copyOf(table.wire).forEach(table::deliver);
-        Replica leader = table.table.leader();
-        assertThat(leader.scans).hasSize(1);
-
-        leader.stopLeading();
-        leader.completeScans();
-
-        assertThat(table.wire).isEmpty();
-    }
-
-    @Test
-    void aTableThatIsAlwaysWrittenToFillsItsIndexInAllTheSame() {
-        String note = "x".repeat(FeedHost.PAGE_BYTES / 2);
-        for (int i = 0; i < 8; i++) {
-            table.put(IndexedTable.item("k" + i, LOW, note));
-        }
-        table.define(IndexStatus.CREATING);
-        int writes = 0;
-        while (table.table.leader().propagator.backfilled().isEmpty()) {
-            assertThat(++writes).isLessThan(500);
-            table.put("busy", writes % 2 == 0 ? LOW : HIGH);
-            table.commit();
-            if (!table.wire.isEmpty()) {
-                table.deliver(table.wire.getFirst());
-            }
-        }
-    }
-
-    @Test
-    void anIndexThatWasThereBeforeAnyItemIsNotFilledIn() {
-        table.put("k", LOW);
-        table.commit();
-        table.define(IndexStatus.ACTIVE);
-        table.settle();
-        assertThat(table.indexed()).isEmpty();
-        assertThat(table.table.leader().propagator.backfilled()).isEmpty();
-    }
-
-    /** A page with the item is under way while the item is deleted. */
-    @Test
-    void anItemThatIsDeletedDuringBackfillIsNotInTheIndex() {
-        table.put("k", LOW);
-        table.commit();
-        table.define(IndexStatus.CREATING);
-        askOnly();
-        table.delete("k");
-        table.table.commitAll();
-        table.settle();
-        assertThat(table.indexed()).isEmpty();
-    }
-
-    /** The page reads the item as it will be when all records are in the index. */
-    @Test
-    void anItemThatIsWrittenDuringBackfillIsInTheIndexOnce() {
-        table.put("k", "c0");
-        table.commit();
-        table.define(IndexStatus.CREATING);
-        for (int i = 1; i < 10; i++) {
-            table.put("k", "c" + i);
-        }
-        table.table.commitAll();
-        table.settle();
-        assertThat(table.indexed()).hasSize(1);
-        checkSame();
-    }
-
-    /**
-     * What was read of the items is ahead of the records; until these are in, the index goes back.
-     */
-    @Test
-    void anIndexIsNotBackfilledBeforeItHoldsWhatItsItemsWereReadWith() {
-        String note = "x".repeat(BIG_CHARS);
-        table.put(IndexedTable.item("k", "c0", note));
-        table.commit();
-        table.define(IndexStatus.CREATING);
-        List.copyOf(table.wire).forEach(table::deliver);
-        List.copyOf(table.wire).forEach(table::deliver);
-        for (String color : List.of("c1", "c2", "c4")) {
-            table.put(IndexedTable.item("k", color, note));
-        }
-        table.table.commitAll();
-        Propagator propagator = table.table.leader().propagator;
-        for (int i = 0; i < 100; i++) {
-            table.table.leader().completeScans();
-            List.copyOf(table.wire).forEach(table::deliver);
-            table.groups.values().forEach(IndexedTable.Group::commitAll);
-            if (!propagator.backfilled().isEmpty()) {
-                checkSame();
-            }
-        }
-        assertThat(propagator.backfilled()).isNotEmpty();
-    }
-
-    /** The page was read by a leader that was deposed, and comes when a later record was taken. */
-    @Test
-    void aLatePageOfItemsIsNotTaken() {
-        table.put("k", LOW);
-        table.commit();
-        table.define(IndexStatus.CREATING);
-        askOnly();
-        List<Envelope> late = table.pieces();
-        table.wire.clear();
-        table.delete("k");
-        table.table.commitAll();
-        electSource();
-        table.settle();
-        late.forEach(table::repeat);
-        table.settle();
-        assertThat(table.indexed()).isEmpty();
-    }
-
-    /**
-     * It does not know that it was deposed, and is told how far the index has got with records that
-     * it does not have; the items in its store are older than that.
-     */
-    @Test
-    void aDeposedLeaderSendsNoItemsThatAreOlderThanTheIndex() {
-        table.put("k", LOW);
-        table.commit();
-        table.define(IndexStatus.CREATING);
-        List<Envelope> questions = List.copyOf(table.wire);
-        table.wire.clear();
-        Replica deposed = electSource();
-        table.delete("k");
-        table.table.commitAll();
-        table.table.leader().completeScans();
-        takeOnlyTheRecord();
-
-        questions.forEach(table::repeat);
-        List.copyOf(table.wire).forEach(table::deliver);
-        deposed.completeScans();
-        table.pieces().stream()
-                .filter(piece -> piece.from().equals(deposed))
-                .forEach(table::deliver);
-        table.settle();
-
-        assertThat(table.indexed()).isEmpty();
-    }
-
-    /** The new leader delivers the record of the deletion, and falls silent. */
-    private void takeOnlyTheRecord() {
-        askOnly();
-        table.pieces().forEach(table::deliver);
-        table.groups.values().forEach(IndexedTable.Group::commitAll);
-        assertThat(table.position(0).lsn() + table.position(1).lsn()).isPositive();
-        assertThat(table.position(0).backfilled() || table.position(1).backfilled()).isFalse();
-        table.wire.clear();
     }
 
     // ---- Lag

@@ -110,6 +110,7 @@ final class ShardEffects implements ShardPort {
     final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     final List<LogEntry> keptInLog = new ArrayList<>();
     final List<Long> logBegins = new ArrayList<>();
+    final List<LogEntry> changeLog = new ArrayList<>();
     final List<LongConsumer> logReads = new ArrayList<>();
     final List<Runnable> backlogReads = new ArrayList<>();
     final List<LogEntry> backlog = new ArrayList<>();
@@ -204,6 +205,11 @@ final class ShardEffects implements ShardPort {
     @Override
     public void readLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
+        for (LogEntry entry : changeLog) {
+            if (entry.lsn() > afterLsn && entry.lsn() <= toLsn && !collector.collect(entry, 0)) {
+                break;
+            }
+        }
         logReads.add(then);
     }
 

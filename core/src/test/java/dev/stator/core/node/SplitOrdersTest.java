@@ -161,4 +161,16 @@ class SplitOrdersTest extends ServingFixture {
         assertThat(effects.sent.stream().anyMatch(sent -> sent.message() instanceof FindingsTold))
                 .isEqualTo(level >= FeatureLevel.SPLITS);
     }
+
+    /** Another leader may trim the log behind where they are. */
+    @Test
+    void feedsEndWithTheLeadership() {
+        defineIndex();
+        IndexMaintenance indexes = shard.member(GROUP).orElseThrow().indexes();
+        assertThat(indexes.lags()).hasSize(1);
+
+        answer(new GroupMessage.Accept(led.next(B), lastLsn(), led, List.of(), 0, 0, 1), 0);
+
+        assertThat(indexes.lags()).isEmpty();
+    }
 }

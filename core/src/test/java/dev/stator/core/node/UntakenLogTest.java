@@ -2,6 +2,7 @@ package dev.stator.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.changes.FeedHost;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.StoredItem;
@@ -228,5 +229,16 @@ class UntakenLogTest extends FollowerFixture {
         assertThat(ask(2)).containsExactly(List.of(record));
         assertThat(ask(1)).containsExactly(List.of());
         assertThat(ask(3)).isEmpty();
+    }
+
+    @Test
+    void aFeedTakesFromMemoryWhatIsAboveTheCutAndRepairsNothingWithoutALease() {
+        commitRecord();
+        FeedHost host = shard.member(GROUP).orElseThrow().indexes();
+
+        assertThat(host.remembersAfter(baseLsn())).isTrue();
+        assertThat(host.remembersAfter(baseLsn() - 1)).isFalse();
+        assertThat(host.serves()).isFalse();
+        assertThat(host.otherMembers()).containsExactlyInAnyOrder(B, C);
     }
 }

@@ -2,19 +2,28 @@ package dev.stator.core.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.format.ChangeRecord;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.EncodedCommand;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StreamEntry;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.TransactionId;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class EntryEffectsTest {
     private static final GroupId GROUP = new GroupId(7);
@@ -54,5 +63,52 @@ class EntryEffectsTest {
         assertThat(effects.rangeDeletes())
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(new RangeDelete(StoreKey.changes(GROUP, 10, 1_000_000)));
+    }
+
+    /** Every replica must come to the same, also one of the version before. */
+    @Test
+    void recordsInRowsMoveNoTrimAndRowsEndOnce() {
+        assertThat(Records.NONE.plus(9, 100).trimmedLsn()).isZero();
+        assertThat(Records.NONE.inLogAbove(5).inLogAbove(9).rowsToLsn()).isEqualTo(5);
+    }
+
+    static List<Command> recordsInEveryWrapping() {
+        PlacementKey key = Requests.key("a");
+        var recorded =
+                new Command.RecordedChanges(
+                        List.of(new Command.Change.Delete(key, 1)), List.of(Optional.empty()));
+        var told = Optional.of(new Command.StreamRecord(Optional.empty(), false));
+        var move = new Command.ExpiryMove(5, 0);
+        List<Command> plain =
+                List.of(
+                        recorded,
+                        new Command.TrackedChange(encoded(recorded), told, move),
+                        new Command.TrackedChange(encoded(recorded), Optional.empty(), move));
+        List<Command> all = new ArrayList<>(plain);
+        for (Command change : plain) {
+            all.add(
+                    new Command.TransactionFinished(
+                            key, new TransactionId(1, 1), Optional.of(encoded(change)), 0));
+        }
+        return all;
+    }
+
+    private static EncodedCommand encoded(Command command) {
+        return EncodedCommand.of(CommandCodec.encode(command));
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordsInEveryWrapping")
+    void indexesAndStreamsFindInAnEntryWhatItWasAppliedAs(Command command) {
+        var entry =
+                new LogEntry(9, Ballot.NONE, LogEntry.Kind.COMMAND, CommandCodec.encode(command));
+        EntryEffects effects =
+                EntryEffects.of(entry, PARTITION, new LocalIndexes(PARTITION), Records.NONE);
+
+        assertThat(ChangeRecord.in(entry, 0).map(ChangeRecord::recordedBytes))
+                .contains(effects.records().recordedBytes());
+        assertThat(StreamEntry.in(entry).isPresent())
+                .isEqualTo(StreamEntry.isTold(entry))
+                .isEqualTo(effects.toBatch(PARTITION, entry, new byte[0]).logged().isPresent());
     }
 }

@@ -436,8 +436,8 @@ class ExpiryTest {
     void itemsExpireWithoutAStreamAndThroughOtherChangesOfTheTable() {
         var timeToLive = new TableSettings.TimeToLive(true, "v", 1);
         table.define(null, timeToLive);
-        run(1);
-        leader.call(put("a", nowSeconds() + 2));
+        run(3);
+        leader.call(put("a", nowSeconds() - 1_000));
         table.define(null, timeToLive);
         run(5);
 

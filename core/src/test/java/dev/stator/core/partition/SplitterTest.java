@@ -37,6 +37,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader does with requests during a split, and what parent and child know after it. */
 class SplitterTest {
@@ -259,5 +261,16 @@ class SplitterTest {
         advance(0);
 
         assertThat(feed(parent, FeedPosition.START, UPPER)).isEmpty();
+    }
+
+    /** Nodes of the level before do not read the state of such a child. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theChildKeepsItsRecordsInTheLogOnlyWhereItsParentDoes(boolean inLog) {
+        if (inLog) {
+            parent.partition.changeRecords(new Command.RecordsInLog());
+            parent.applyAll();
+        }
+        assertThat(split().partition.records().areInLog()).isEqualTo(inLog);
     }
 }

@@ -512,6 +512,19 @@ class StreamTest {
     }
 
     @Test
+    void whatATransactionDeletesHasNotExpired() {
+        table.stream(StreamViewType.NEW_IMAGE);
+        leader.call(put("a", 1));
+        TransactionId id = new TransactionId(1, 1);
+        TransactionMark mark = new TransactionMark(id, "id/1", 1_000_999);
+        Optional<Change> delete = Optional.of(new Change.Delete());
+        leader.call(new Prepare(key("a"), mark, delete, Optional.empty(), false, false));
+        leader.call(new Finish(key("a"), id, true));
+
+        assertThat(table.changes()).hasSize(2).noneMatch(ItemChange::expired);
+    }
+
+    @Test
     void anOldImageThatNoEntryHoldsGivesWayToItsKeys() {
         KeySchema key = KeySchema.of(new KeyAttribute("pk", ScalarType.S));
         var tracking = new Tracking(key, StreamViewType.OLD_IMAGE, new ExpiryRule("v"));
