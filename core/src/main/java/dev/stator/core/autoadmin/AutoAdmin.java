@@ -162,6 +162,14 @@ public final class AutoAdmin {
             return Splitting.PARTITIONS_MAX;
         }
 
+        /**
+         * Over how many shards a new table or index is spread evenly. A child stays in the shard of
+         * its parent, so a table never gets into more of them.
+         */
+        default int shardsOfEachTable() {
+            return 1;
+        }
+
         /** How full and how busy this node is. */
         default NodeUsage usage() {
             return NodeUsage.NONE;

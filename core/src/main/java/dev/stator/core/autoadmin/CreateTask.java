@@ -32,7 +32,7 @@ final class CreateTask extends ClientTask {
             fail(refusal.get());
             return;
         }
-        TableLayout places = new TableLayout(tenure().placement(), records().counters());
+        TableLayout places = new TableLayout(tenure());
         TableDescriptor placed = placed(places);
         records().write(places.left(), commit -> counted(commit, placed));
     }

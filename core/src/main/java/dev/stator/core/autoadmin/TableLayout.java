@@ -20,12 +20,14 @@ import java.util.List;
 final class TableLayout {
     private final Placement placement;
     private final Counters first;
+    private final int shards;
     private int tables;
     private int groups;
 
-    TableLayout(Placement placement, Counters first) {
-        this.placement = placement;
-        this.first = first;
+    TableLayout(Tenure tenure) {
+        this.placement = tenure.placement();
+        this.first = tenure.records().counters();
+        this.shards = tenure.host().shardsOfEachTable();
     }
 
     /** The identifiers that are left when these are given. */
@@ -39,7 +41,7 @@ final class TableLayout {
 
     List<PartitionDescriptor> partitions(TableSettings.Billing billing) {
         List<PartitionDescriptor> partitions = new ArrayList<>();
-        for (KeyRange range : InitialPartitions.ranges(billing)) {
+        for (KeyRange range : InitialPartitions.ranges(billing, shards)) {
             long group = first.nextGroup() + groups++;
             List<MemberDescriptor> members = new ArrayList<>();
             for (Member member : placement.members(group)) {

@@ -63,7 +63,7 @@ final class UpdateTask extends ClientTask {
             write(before, wanted, switches);
             return;
         }
-        TableLayout places = new TableLayout(tenure().placement(), records().counters());
+        TableLayout places = new TableLayout(tenure());
         TableDescriptor placed = places.withIndexes(wanted);
         records()
                 .write(

@@ -135,6 +135,16 @@ class AutoAdminTest {
     }
 
     @Test
+    void aNewTableHasAPartitionInEveryShard() {
+        world.shards = 8;
+        create("orders");
+
+        assertThat(world.host(NODE_C).memDs.find(ACCOUNT, "orders").orElseThrow().partitions())
+                .extracting(partition -> new GroupId(partition.groupId()).shard(8))
+                .containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6, 7);
+    }
+
+    @Test
     void whatIsChangedIsDoneWhenItIsAnswered() {
         create("orders");
         assertThat(table(provision("orders", 10, 20)).status()).isEqualTo(TableStatus.UPDATING);

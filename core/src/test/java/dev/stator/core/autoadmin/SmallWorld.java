@@ -122,6 +122,11 @@ final class SmallWorld {
                         }
 
                         @Override
+                        public int shardsOfEachTable() {
+                            return shards;
+                        }
+
+                        @Override
                         public int offeredLevel() {
                             return offeredLevel;
                         }
@@ -160,6 +165,8 @@ final class SmallWorld {
 
     /** What all nodes offer, and what an auto-admin last said to be in force. */
     int offeredLevel = FeatureLevel.HIGHEST;
+
+    int shards = 1;
 
     int levelInForce;
 

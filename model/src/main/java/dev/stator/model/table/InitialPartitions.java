@@ -48,8 +48,12 @@ public final class InitialPartitions {
                 Math.ceilDiv(units.writeUnits(), WRITE_UNITS_EACH));
     }
 
-    /** The ranges of the partitions, in order. */
-    public static List<KeyRange> ranges(TableSettings.Billing billing) {
-        return KeyRange.splitEvenly(count(billing));
+    /**
+     * The ranges of the partitions, in order.
+     *
+     * @param multipleOf their number is rounded up to that, a divisor of {@link #MAX_COUNT}
+     */
+    public static List<KeyRange> ranges(TableSettings.Billing billing, int multipleOf) {
+        return KeyRange.splitEvenly(Math.ceilDiv(count(billing), multipleOf) * multipleOf);
     }
 }

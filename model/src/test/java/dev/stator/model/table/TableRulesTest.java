@@ -43,7 +43,9 @@ class TableRulesTest {
         assertThat(provisioned(1, 40_000)).isEqualTo(40);
         assertThat(provisioned(1, 40_001)).isEqualTo(41);
         assertThat(provisioned(Long.MAX_VALUE, Long.MAX_VALUE)).isEqualTo(64);
-        assertThat(InitialPartitions.ranges(TableSettings.Billing.onDemand(0))).hasSize(4);
+        assertThat(InitialPartitions.ranges(TableSettings.Billing.onDemand(0), 1)).hasSize(4);
+        assertThat(InitialPartitions.ranges(TableSettings.Billing.provisioned(1, 5_000), 4))
+                .hasSize(8);
     }
 
     private static int provisioned(long readUnits, long writeUnits) {

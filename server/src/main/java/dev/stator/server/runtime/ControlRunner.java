@@ -49,10 +49,11 @@ public final class ControlRunner implements EventLoop.Owner {
                         AutoAdmin.Periods.of(plan.caches().routerCacheNanos())
                                 .withStreams(StreamProperties.periods()),
                         transport::send,
-                        new Host(plan.news(), usage, changes));
+                        new Host(plan.news(), usage, changes, plan.shardsOfEachTable()));
     }
 
-    private record Host(ClusterNews news, UsageGauge gauge, GroupChanges changes)
+    private record Host(
+            ClusterNews news, UsageGauge gauge, GroupChanges changes, int shardsOfEachTable)
             implements AutoAdmin.Host {
         @Override
         public NodeUsage usage() {

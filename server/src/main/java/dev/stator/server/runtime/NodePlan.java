@@ -42,6 +42,14 @@ public record NodePlan(
         return new NodePlan(name, self, founders, shards, timing, caches, indexes, others);
     }
 
+    /**
+     * In one process a table begins the same on every machine: the tests of its users see its
+     * partitions as the shards of its stream.
+     */
+    int shardsOfEachTable() {
+        return indexes.isPresent() ? 1 : shards;
+    }
+
     public List<NodeId> nodeIds() {
         return founders.stream().map(ClusterNode::node).toList();
     }
