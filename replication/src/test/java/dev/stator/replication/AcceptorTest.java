@@ -54,6 +54,18 @@ class AcceptorTest extends OneMember {
     }
 
     @Test
+    void aTailOfAnEarlierBallotIsNotConfirmedToTheNextLeader() {
+        member.receive(B, accept(LED, 0, Ballot.NONE, 1, LED, LED, LED));
+        member.receive(C, accept(LATER, 3, LATER, 1));
+
+        member.group.onFlushed(1);
+
+        assertThat(member.takeSent(C, GroupMessage.Accepted.class))
+                .extracting(GroupMessage.Accepted::lsn)
+                .containsExactly(1L);
+    }
+
+    @Test
     void aLateMessageTakesNothingAway() {
         member.receive(B, accept(LED, 0, Ballot.NONE, 0, LED, LED, LED));
 
