@@ -1,16 +1,18 @@
 package dev.stator.core.node;
 
 import dev.stator.replication.GroupId;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How many bytes of rows a second a shard sends beside its clients: as many as leave their writes
- * as fast as they are without a copy.
+ * nearly as fast as they are without a copy.
  *
  * <p>One write at a time is timed, from its proposal until it is committed. That takes the
- * processors, the disks and the network of this node and of a follower. While no rows leave, the
- * shard learns the usual time, which one write in 20 exceeds. While rows leave, a slower write
- * lowers the rate and any other one raises it, so that it settles where one in 16 is slower.
+ * processors, the disks and the network of this node and of a follower. Each window of writes has a
+ * 90th percentile. While no rows leave, the median of these is the usual one: a burst of slow
+ * writes does not move it. While rows leave, a window that is slower than that lowers the rate, and
+ * any other one raises it by half as much.
  */
 final class SendingRate {
     /** Whatever clients see: a copy has to end. */
@@ -21,16 +23,17 @@ final class SendingRate {
     /** Without a write for so long there is nothing to go by, and the rate is the highest. */
     static final long TIMED_NANOS_MAX = 10_000_000_000L;
 
-    private static final int USUALLY_SLOW_ONE_IN = 20;
-    private static final int SLOW_ONE_IN = 16;
+    private static final long NEARLY_MIN = BYTES_PER_SECOND_MIN * 5 / 4;
+    private static final int WINDOW_WRITES = 128;
 
-    /** By what part of themselves a slow write changes the rate, or the usual time. */
-    private static final int RATE_STEP_PART = 8;
+    /** So many windows in a row say what is usual. */
+    private static final int USUAL_WINDOWS = 48;
 
-    private static final int USUAL_STEP_PART = 64;
+    /** By so much a window may be slower than usual. */
+    private static final int TOLERATED_PERCENT = 15;
 
-    /** Writes that stay slow at the lowest rate have another cause, which is learned slowly. */
-    private static final int USUAL_STEP_PART_AT_MIN = 512;
+    /** By what part of itself a slow window lowers the rate. */
+    private static final int STEP_PART = 8;
 
     /** For how long rows that have left may be felt. */
     private static final long FELT_NANOS = 2_000_000_000L;
@@ -38,11 +41,18 @@ final class SendingRate {
     /** After which another write is timed: this one may never be committed. */
     private static final long AWAITED_NANOS_MAX = 1_000_000_000L;
 
-    /** Writes that are faster never count as slow. */
-    private static final long USUAL_NANOS_MIN = 1_000_000L;
+    private final long[] window = new long[WINDOW_WRITES];
+    private int writes;
+
+    /** The percentiles of the last windows that no copy has disturbed, as a ring. */
+    private final long[] undisturbed = new long[USUAL_WINDOWS];
+
+    private long undisturbedInARow;
+
+    /** Zero before it is known: every window is slow then. */
+    private long usualNanos;
 
     private long bytesPerSecond = BYTES_PER_SECOND_MIN;
-    private long usualNanos = USUAL_NANOS_MIN;
     private long feltUntilNanos;
     private long timedUntilNanos;
     private @Nullable Proposal timed;
@@ -72,25 +82,37 @@ final class SendingRate {
         if (timed == null || timed.lsn != lsn || !timed.group.equals(group)) {
             return;
         }
-        boolean isSlow = nowNanos - timed.atNanos > usualNanos;
+        window[writes++] = nowNanos - timed.atNanos;
         timed = null;
         timedUntilNanos = nowNanos + TIMED_NANOS_MAX;
-        if (feltUntilNanos - nowNanos <= 0) {
-            learn(isSlow, USUAL_STEP_PART);
-            return;
+        if (writes == WINDOW_WRITES) {
+            writes = 0;
+            Arrays.sort(window);
+            endWindow(window[WINDOW_WRITES * 9 / 10], feltUntilNanos - nowNanos > 0);
         }
-        if (bytesPerSecond < 2 * BYTES_PER_SECOND_MIN) {
-            learn(isSlow, USUAL_STEP_PART_AT_MIN);
-        }
-        long step = bytesPerSecond / RATE_STEP_PART;
-        long next = isSlow ? bytesPerSecond - step : bytesPerSecond + step / (SLOW_ONE_IN - 1);
-        bytesPerSecond = Math.clamp(next, BYTES_PER_SECOND_MIN, BYTES_PER_SECOND_MAX);
     }
 
-    /** The steps up and down cancel out at the quantile that is looked for. */
-    private void learn(boolean isSlow, int stepPart) {
-        long step = usualNanos / stepPart;
-        long next = isSlow ? usualNanos + step : usualNanos - step / (USUALLY_SLOW_ONE_IN - 1);
-        usualNanos = Math.max(next, USUAL_NANOS_MIN);
+    private void endWindow(long percentileNanos, boolean copies) {
+        // Writes that stay slow at the lowest rate have another cause.
+        if (!copies || bytesPerSecond < NEARLY_MIN) {
+            learn(percentileNanos);
+        } else {
+            undisturbedInARow = 0;
+        }
+        if (copies) {
+            boolean isSlow = percentileNanos * 100 > usualNanos * (100 + TOLERATED_PERCENT);
+            long step = bytesPerSecond / STEP_PART;
+            long next = isSlow ? bytesPerSecond - step : bytesPerSecond + step / 2;
+            bytesPerSecond = Math.clamp(next, BYTES_PER_SECOND_MIN, BYTES_PER_SECOND_MAX);
+        }
+    }
+
+    private void learn(long percentileNanos) {
+        undisturbed[(int) (undisturbedInARow++ % USUAL_WINDOWS)] = percentileNanos;
+        if (undisturbedInARow >= USUAL_WINDOWS) {
+            long[] sorted = undisturbed.clone();
+            Arrays.sort(sorted);
+            usualNanos = sorted[USUAL_WINDOWS / 2];
+        }
     }
 }

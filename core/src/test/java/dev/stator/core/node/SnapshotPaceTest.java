@@ -29,7 +29,7 @@ class SnapshotPaceTest {
     }
 
     private void writeWithoutCopy() {
-        for (int i = 0; i < 30 * WRITES_PER_SECOND; i++, nowNanos += APART_NANOS) {
+        for (int i = 0; i < 40 * WRITES_PER_SECOND; i++, nowNanos += APART_NANOS) {
             write(1);
         }
     }
@@ -66,7 +66,7 @@ class SnapshotPaceTest {
     void aCopyThatClientsDoNotNoticeGetsFast() {
         writeWithoutCopy();
         copy(30, _ -> 1);
-        assertThat(copy(60, _ -> 1)).isBetween(5.0, 8.1);
+        assertThat(copy(60, _ -> 1)).isBetween(6.0, 8.1);
     }
 
     @Test
@@ -76,10 +76,20 @@ class SnapshotPaceTest {
     }
 
     @Test
+    void aBurstOfSlowWritesBeforeACopyIsNotTakenForUsual() {
+        writeWithoutCopy();
+        for (int i = 0; i < 5 * WRITES_PER_SECOND; i++, nowNanos += APART_NANOS) {
+            write(20);
+        }
+
+        assertThat(copy(120, mib -> 1 + mib / 12)).isLessThan(3.0);
+    }
+
+    @Test
     void aCopyGoesOnHoweverSlowWritesAre() {
         writeWithoutCopy();
         copy(30, _ -> 1);
-        copy(1, _ -> 20);
+        copy(12, _ -> 20);
         assertThat(copy(4, _ -> 20)).isBetween(0.9, 1.1);
     }
 
