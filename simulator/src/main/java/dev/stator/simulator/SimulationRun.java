@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * One history.
@@ -60,6 +61,8 @@ public final class SimulationRun {
 
     /** Until nothing moves any more, and what is left of faults and dropped tables is gone. */
     private static final long SETTLING_NANOS_MAX = 90 * SECOND;
+
+    private static final int WAITS_BESIDE_MOVES_MAX = 10;
 
     /** Of a table that is split; one with indexes begins with more. */
     private static final int PARTITIONS_MAX = 10;
@@ -279,7 +282,7 @@ public final class SimulationRun {
         readStreams(reader);
         PreparedItemsChecker.held(cluster, groups())
                 .ifPresent(held -> checkers.violations().add("prepared items", held));
-        simulation.runUntil(
+        awaitBesideMoves(
                 () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(), QUIET_NANOS_MAX);
         if (simulation.stopped()) {
             return;
@@ -287,9 +290,27 @@ public final class SimulationRun {
         checkers.progress().checkCaughtUp(cluster, groups());
         new ReplicasEqualChecker(checkers.violations()).check(cluster, groups());
         new LocalIndexChecker(checkers.violations()).check(cluster, groups());
-        simulation.runUntil(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
+        awaitBesideMoves(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
         AtRestChecker.unsettled(cluster)
                 .ifPresent(what -> checkers.violations().add("at rest", what));
+    }
+
+    /** Replicas move at a bounded rate, so the time begins anew while members change. */
+    private void awaitBesideMoves(BooleanSupplier condition, long nanosMax) {
+        for (int waits = 0; waits < WAITS_BESIDE_MOVES_MAX; waits++) {
+            long before = configurationLsns();
+            simulation.runUntil(condition, nanosMax);
+            if (simulation.stopped() || condition.getAsBoolean() || configurationLsns() == before) {
+                return;
+            }
+        }
+    }
+
+    private long configurationLsns() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.replicas().stream())
+                .mapToLong(replica -> replica.configuration().lsn())
+                .sum();
     }
 
     private void readStreams(Optional<StreamReading> reader) {
