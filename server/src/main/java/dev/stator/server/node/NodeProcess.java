@@ -24,6 +24,7 @@ import dev.stator.server.rpc.RpcServer;
 import dev.stator.server.rpc.RpcTransport;
 import dev.stator.server.rpc.WallClocks;
 import dev.stator.server.runtime.ClusterNews;
+import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.MonotonicClock;
 import dev.stator.server.runtime.NodePlan;
@@ -36,6 +37,7 @@ import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -186,8 +189,24 @@ final class NodeProcess implements RunningServer {
                         .with(news),
                 files,
                 transport,
-                loop -> new LoopThread(config.name() + "-" + loop),
+                threads(ShardCount.ofNode(genesis)),
                 this::nodeFailed);
+    }
+
+    /** Shards beyond half of the processors would only take turns, and so they share threads. */
+    private Function<String, LoopHost> threads(int shards) {
+        List<LoopHost> ofShards = new ArrayList<>();
+        int count = Math.clamp(processors / 2, 1, shards);
+        return loop -> {
+            if (loop.equals(NodeRuntime.CONTROL_LOOP)) {
+                return new LoopThread(config.name() + "-" + loop);
+            }
+            ofShards.add(
+                    ofShards.size() < count
+                            ? new LoopThread(config.name() + "-" + loop)
+                            : ofShards.get(ofShards.size() % count));
+            return ofShards.getLast();
+        };
     }
 
     private void tellMetrics(ClientListener server, NodeRuntime runtime, RpcServer rpc)

@@ -79,6 +79,9 @@ import org.slf4j.LoggerFactory;
  * no other: it falls silent, and the others carry on.
  */
 public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
+    /** The name of the loop of MemDS and auto-admin; all others are shards. */
+    static final String CONTROL_LOOP = "control";
+
     /** Threads that read from the store. */
     private static final int READERS = 2;
 
@@ -200,7 +203,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                 new ControlRunner(
                         plan,
                         transport,
-                        new EventLoop(threads.apply("control"), this::fail),
+                        new EventLoop(threads.apply(CONTROL_LOOP), this::fail),
                         UsageGauge.of(freeSpace, loops));
     }
 
