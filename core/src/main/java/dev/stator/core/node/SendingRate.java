@@ -26,6 +26,9 @@ final class SendingRate {
     private static final long NEARLY_MIN = BYTES_PER_SECOND_MIN * 5 / 4;
     private static final int WINDOW_WRITES = 128;
 
+    /** Where writes are few, a window ends with the first one after so long. */
+    private static final long WINDOW_NANOS = 5_000_000_000L;
+
     /** So many windows in a row say what is usual. */
     private static final int USUAL_WINDOWS = 48;
 
@@ -43,6 +46,7 @@ final class SendingRate {
 
     private final long[] window = new long[WINDOW_WRITES];
     private int writes;
+    private long windowBeganNanos;
 
     /** The percentiles of the last windows that no copy has disturbed, as a ring. */
     private final long[] undisturbed = new long[USUAL_WINDOWS];
@@ -60,6 +64,7 @@ final class SendingRate {
     private record Proposal(GroupId group, long lsn, long atNanos) {}
 
     SendingRate(long nowNanos) {
+        windowBeganNanos = nowNanos;
         feltUntilNanos = nowNanos;
         timedUntilNanos = nowNanos;
     }
@@ -85,10 +90,11 @@ final class SendingRate {
         window[writes++] = nowNanos - timed.atNanos;
         timed = null;
         timedUntilNanos = nowNanos + TIMED_NANOS_MAX;
-        if (writes == WINDOW_WRITES) {
+        if (writes == WINDOW_WRITES || nowNanos - windowBeganNanos >= WINDOW_NANOS) {
+            Arrays.sort(window, 0, writes);
+            endWindow(window[writes * 9 / 10], feltUntilNanos - nowNanos > 0);
             writes = 0;
-            Arrays.sort(window);
-            endWindow(window[WINDOW_WRITES * 9 / 10], feltUntilNanos - nowNanos > 0);
+            windowBeganNanos = nowNanos;
         }
     }
 

@@ -101,6 +101,18 @@ class SnapshotPaceTest {
     }
 
     @Test
+    void besideReadsAndAWriteASecondACopyGetsFastWithinTenMinutes() {
+        double mib = 0;
+        for (int second = 0; second < 600; second++) {
+            pace.onProposed(GROUP, ++lsn, nowNanos);
+            pace.onCommitted(GROUP, lsn, nowNanos + (long) USUAL_NANOS);
+            mib = copyForASecond(() -> pace.onTraffic(nowNanos));
+        }
+
+        assertThat(mib).isBetween(7.8, 8.2);
+    }
+
+    @Test
     void besideReadsAloneTheRateIsTheHighest() {
         writeWithoutCopy();
         nowNanos += SendingRate.TIMED_NANOS_MAX + 1_000_000_000L;
