@@ -153,6 +153,10 @@ public final class EventLoop implements AutoCloseable {
         return busyNanos.getOpaque();
     }
 
+    LoopHost thread() {
+        return thread;
+    }
+
     public boolean inLoop() {
         return thread.isCurrent();
     }

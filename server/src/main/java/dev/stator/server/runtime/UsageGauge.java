@@ -21,7 +21,7 @@ public final class UsageGauge {
 
     /**
      * @param disk empty where the node keeps all in memory
-     * @param busyNanos for how long a shard has worked since the start, on average
+     * @param busyNanos for how long a thread of the shards has worked since the start, on average
      */
     UsageGauge(Optional<FreeSpace> disk, LongSupplier busyNanos, LongSupplier clock) {
         this.disk = disk;
@@ -31,10 +31,16 @@ public final class UsageGauge {
     }
 
     public static UsageGauge of(Optional<FreeSpace> disk, List<EventLoop> shards) {
+        long threads = threadsOf(shards);
         return new UsageGauge(
                 disk,
-                () -> shards.stream().mapToLong(EventLoop::busyNanos).sum() / shards.size(),
+                () -> shards.stream().mapToLong(EventLoop::busyNanos).sum() / threads,
                 System::nanoTime);
+    }
+
+    /** Shards of one thread together work no longer than it does. */
+    static long threadsOf(List<EventLoop> shards) {
+        return shards.stream().map(EventLoop::thread).distinct().count();
     }
 
     public NodeUsage look() {

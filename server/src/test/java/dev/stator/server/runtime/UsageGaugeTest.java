@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.storage.disk.DiskSpace;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class UsageGaugeTest {
@@ -30,5 +32,16 @@ class UsageGaugeTest {
         assertThat(after(60, 80)).isEqualTo(new NodeUsage(3L << 30, 4L << 30, 80));
         assertThat(after(0, 0).loadPercent()).isEqualTo(80);
         assertThat(after(60, 0).loadPercent()).isZero();
+    }
+
+    @Test
+    void shardsThatShareAThreadCountAsOne() {
+        LoopHost shared = new LoopThread("shared");
+        List<EventLoop> shards =
+                Stream.of(shared, shared, new LoopThread("own"))
+                        .map(thread -> new EventLoop(thread, _ -> {}))
+                        .toList();
+
+        assertThat(UsageGauge.threadsOf(shards)).isEqualTo(2);
     }
 }
