@@ -41,7 +41,7 @@ final class SendingRate {
     /** For how long rows that have left may be felt. */
     private static final long FELT_NANOS = 2_000_000_000L;
 
-    /** After which another write is timed: this one may never be committed. */
+    /** After which a write counts as that slow, and another is timed: it may never be committed. */
     private static final long AWAITED_NANOS_MAX = 1_000_000_000L;
 
     private final long[] window = new long[WINDOW_WRITES];
@@ -78,16 +78,22 @@ final class SendingRate {
     }
 
     void onProposed(GroupId group, long lsn, long nowNanos) {
-        if (timed == null || nowNanos - timed.atNanos >= AWAITED_NANOS_MAX) {
+        if (timed != null && nowNanos - timed.atNanos >= AWAITED_NANOS_MAX) {
+            took(nowNanos - timed.atNanos, nowNanos);
+        }
+        if (timed == null) {
             timed = new Proposal(group, lsn, nowNanos);
         }
     }
 
     void onCommitted(GroupId group, long lsn, long nowNanos) {
-        if (timed == null || timed.lsn != lsn || !timed.group.equals(group)) {
-            return;
+        if (timed != null && timed.lsn == lsn && timed.group.equals(group)) {
+            took(nowNanos - timed.atNanos, nowNanos);
         }
-        window[writes++] = nowNanos - timed.atNanos;
+    }
+
+    private void took(long tookNanos, long nowNanos) {
+        window[writes++] = tookNanos;
         timed = null;
         timedUntilNanos = nowNanos + TIMED_NANOS_MAX;
         if (writes == WINDOW_WRITES || nowNanos - windowBeganNanos >= WINDOW_NANOS) {

@@ -121,6 +121,21 @@ class SnapshotPaceTest {
     }
 
     @Test
+    void writesThatTakeTwoSecondsGetTheLowestRate() {
+        writeWithoutCopy();
+        double mib = 0;
+        for (int second = 0; second < 30; second++) {
+            mib =
+                    copyForASecond(() -> {
+                        pace.onProposed(GROUP, ++lsn, nowNanos);
+                        pace.onCommitted(GROUP, lsn - 2 * WRITES_PER_SECOND, nowNanos);
+                    });
+        }
+
+        assertThat(mib).isBetween(0.9, 1.1);
+    }
+
+    @Test
     void aWriteThatIsNeverCommittedDoesNotEndTheTiming() {
         pace.onProposed(new GroupId(8), 1, nowNanos);
         writeWithoutCopy();
