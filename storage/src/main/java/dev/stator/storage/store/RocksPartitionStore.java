@@ -68,6 +68,7 @@ public final class RocksPartitionStore implements PartitionStore {
     private final RocksDB db;
     private final ColumnFamilyHandle items;
     private final ColumnFamilyHandle positionsFamily;
+    private final RocksThrottle throttle;
     private final ReadOptions reads = new ReadOptions();
     private final ReadOptions memoryReads =
             new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
@@ -80,6 +81,7 @@ public final class RocksPartitionStore implements PartitionStore {
         this.db = db;
         this.items = families.get(0);
         this.positionsFamily = families.get(1);
+        this.throttle = new RocksThrottle(db, items, settings, directory);
     }
 
     /**
@@ -175,6 +177,7 @@ public final class RocksPartitionStore implements PartitionStore {
             for (StoreBatch batch : last) {
                 addPosition(batch, writes);
             }
+            throttle.onWrite(writes.getDataSize());
             db.write(settings.write, writes);
         } catch (RocksDBException e) {
             throw failure("writing", e);
@@ -410,18 +413,18 @@ public final class RocksPartitionStore implements PartitionStore {
         guard.enter();
         try {
             SortedMap<Long, StorePosition> flushed = appliedPositions();
-            flushFamilies();
+            throttle.flushing(this::flushFamilies);
             return flushed;
+        } catch (RocksDBException e) {
+            throw failure("flushing", e);
         } finally {
             guard.leave();
         }
     }
 
-    private void flushFamilies() throws StoreException {
+    private void flushFamilies() throws RocksDBException {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             db.flush(options, List.of(items, positionsFamily));
-        } catch (RocksDBException e) {
-            throw failure("flushing", e);
         }
     }
 
@@ -450,12 +453,12 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     /** Of level 0; none where that cannot be told. */
-    int newestFiles() {
+    long newestFiles() {
         if (!guard.tryEnter()) {
             return 0;
         }
         try {
-            return Integer.parseInt(db.getProperty(items, "rocksdb.num-files-at-level0"));
+            return throttle.newestFiles();
         } catch (RocksDBException e) {
             return 0;
         } finally {
@@ -468,8 +471,8 @@ public final class RocksPartitionStore implements PartitionStore {
         guard.enter();
         try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
             options.setMoveFiles(true).setWriteGlobalSeqno(false);
-            db.ingestExternalFile(
-                    items, List.of(((RocksStoreFile) file).path().toString()), options);
+            List<String> paths = List.of(((RocksStoreFile) file).path().toString());
+            throttle.flushing(() -> db.ingestExternalFile(items, paths, options));
         } catch (RocksDBException e) {
             throw failure("ingesting a file", e);
         } finally {
@@ -484,7 +487,10 @@ public final class RocksPartitionStore implements PartitionStore {
             return;
         }
         try {
+            throttle.end();
             flushFamilies();
+        } catch (RocksDBException e) {
+            throw failure("flushing", e);
         } finally {
             closeNatives();
         }
@@ -500,6 +506,11 @@ public final class RocksPartitionStore implements PartitionStore {
     /** Stores bytes under a key as they are, without a checksum. For tests. */
     void writeRaw(byte[] key, byte[] stored) throws RocksDBException {
         db.put(items, settings.write, key, stored);
+    }
+
+    /** For tests. */
+    RocksSettings settings() {
+        return settings;
     }
 
     private boolean stopUse() throws StoreException {

@@ -9,8 +9,13 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.Env;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.RateLimiter;
+import org.rocksdb.RateLimiterMode;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -26,6 +31,12 @@ import org.rocksdb.WriteOptions;
  *       the process, and the requests need the processor.
  *   <li>bytes_per_sync of 1 MiB: files reach the device as they are written; otherwise the file
  *       system writes them all at once, and the log's sync waits behind that.
+ *   <li>A {@linkplain RocksThrottle rate limiter} for what flushes and compactions write and read.
+ *       It grants every 5 ms, and files are written by 64 KiB: between two waits lies less than a
+ *       millisecond of work.
+ *   <li>Old files get the suffix .trash and are cut by 1 MiB at a time, at the same rate: the
+ *       deletion of a whole one holds the log's syncs up for 30 ms or more. A start goes on with
+ *       it.
  *   <li>Two memtables, so that writes go on while one becomes a file; when both are full they wait.
  *       Larger ones make each insertion slower (three times with 64 MiB instead of 16), as its list
  *       leaves the caches of the processor.
@@ -44,6 +55,9 @@ final class RocksSettings implements AutoCloseable {
     private static final int BACKGROUND_JOBS = 2;
     private static final int OPEN_FILES_MAX = 256;
     private static final long BYTES_PER_SYNC = 1 << 20;
+    private static final long DELETED_AT_ONCE_BYTES = 1 << 20;
+    private static final long LIMITER_PERIOD_MICROS = 5_000;
+    private static final long FILE_BUFFER_BYTES = 64 << 10;
     private static final long LOG_FILE_BYTES = 1 << 20;
     private static final int LOG_FILES = 2;
     private static final int MEMTABLES_MAX = 2;
@@ -57,9 +71,22 @@ final class RocksSettings implements AutoCloseable {
     final ColumnFamilyOptions items;
     final ColumnFamilyOptions positions;
     final WriteOptions write;
+    final RateLimiter limiter;
+    final SstFileManager deleter;
 
-    RocksSettings(RocksStoreOptions options, boolean create) {
-        database = database(own(new DBOptions()), create);
+    RocksSettings(RocksStoreOptions options, boolean create) throws StoreException {
+        deleter = own(deleter());
+        limiter =
+                own(
+                        new RateLimiter(
+                                BackgroundRate.BYTES_PER_SECOND_MAX,
+                                LIMITER_PERIOD_MICROS,
+                                RateLimiter.DEFAULT_FAIRNESS,
+                                RateLimiterMode.ALL_IO));
+        database =
+                database(own(new DBOptions()), create)
+                        .setRateLimiter(limiter)
+                        .setSstFileManager(deleter);
         BlockBasedTableConfig table = table(options);
         items =
                 own(new ColumnFamilyOptions())
@@ -82,6 +109,19 @@ final class RocksSettings implements AutoCloseable {
         database.setListeners(List.of(own(lengths)));
     }
 
+    private static SstFileManager deleter() throws StoreException {
+        try {
+            return new SstFileManager(
+                    Env.getDefault(),
+                    null,
+                    BackgroundRate.BYTES_PER_SECOND_MAX,
+                    SstFileManager.MAX_TRASH_DB_RATION_DEFAULT,
+                    DELETED_AT_ONCE_BYTES);
+        } catch (RocksDBException e) {
+            throw new StoreException("the store cannot be set up: " + e.getMessage(), e);
+        }
+    }
+
     private static DBOptions database(DBOptions options, boolean create) {
         return options.setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
@@ -92,6 +132,7 @@ final class RocksSettings implements AutoCloseable {
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setMaxOpenFiles(OPEN_FILES_MAX)
                 .setBytesPerSync(BYTES_PER_SYNC)
+                .setWritableFileMaxBufferSize(FILE_BUFFER_BYTES)
                 .setSkipStatsUpdateOnDbOpen(true)
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)

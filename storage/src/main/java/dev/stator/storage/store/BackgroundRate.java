@@ -1,0 +1,84 @@
+package dev.stator.storage.store;
+
+/**
+ * How many bytes a second the flushes and compactions of a store may read and write, and how many
+ * of old files it may delete. At full speed each of these takes a processor and the disk from the
+ * clients for as long as it lasts. So they are spread over time while nothing is at stake, and
+ * become faster with whatever is.
+ */
+final class BackgroundRate {
+    static final long BYTES_PER_SECOND_MIN = 8L << 20;
+
+    /** More than two threads can do. RocksDB keeps what a period has not used, so not far more. */
+    static final long BYTES_PER_SECOND_MAX = 2L << 30;
+
+    /** A flush is that much faster than the writes that fill the next memtable. */
+    private static final int TIMES_WRITTEN = 8;
+
+    /** Writes of so long ago count for 1/e. */
+    private static final double RECENT_SECONDS = 0.25;
+
+    private static final int PENDING_SECONDS = 30;
+
+    /** Deleted ranges are no pending bytes, and are read before their room is free. */
+    private static final int WHOLE_STORE_SECONDS = 3_600;
+
+    /** Each further one doubles the rate. RocksDB compacts from 4 on, and slows writes from 20. */
+    private static final int NEWEST_FILES_CALM = 8;
+
+    private static final int DOUBLINGS_MAX = 8;
+
+    /** With less room on the disk, what compactions free is needed at once. */
+    private static final long FREE_BYTES_MIN = 1L << 30;
+
+    /**
+     * What a store has to do, and its room for that.
+     *
+     * @param newestFiles of level 0, which every read asks
+     * @param pendingBytes that compactions have to write until all levels have their size
+     * @param storedBytes in all files
+     * @param freeBytes of the disk
+     */
+    record Debt(long newestFiles, long pendingBytes, long storedBytes, long freeBytes) {
+        boolean lacksRoom() {
+            return freeBytes < FREE_BYTES_MIN;
+        }
+    }
+
+    private double recentBytes;
+    private long writtenAtNanos;
+
+    BackgroundRate(long nowNanos) {
+        writtenAtNanos = nowNanos;
+    }
+
+    void onWrite(long bytes, long nowNanos) {
+        recentBytes = recentBytes(nowNanos) + bytes;
+        writtenAtNanos = nowNanos;
+    }
+
+    private double recentBytes(long nowNanos) {
+        return recentBytes * Math.exp((writtenAtNanos - nowNanos) / 1e9 / RECENT_SECONDS);
+    }
+
+    /**
+     * @param flushBytes of a flush under way, which is to take about a second at most
+     */
+    long bytesPerSecond(Debt debt, long flushBytes, long nowNanos) {
+        if (debt.lacksRoom()) {
+            return BYTES_PER_SECOND_MAX;
+        }
+        long written = (long) (recentBytes(nowNanos) / RECENT_SECONDS);
+        long needed =
+                written * TIMES_WRITTEN
+                        + debt.pendingBytes() / PENDING_SECONDS
+                        + debt.storedBytes() / WHOLE_STORE_SECONDS;
+        long calm = bounded(Math.max(needed, flushBytes));
+        return bounded(
+                calm << Math.clamp(debt.newestFiles() - NEWEST_FILES_CALM, 0, DOUBLINGS_MAX));
+    }
+
+    private static long bounded(long bytesPerSecond) {
+        return Math.clamp(bytesPerSecond, BYTES_PER_SECOND_MIN, BYTES_PER_SECOND_MAX);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.stator.storage.store;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Keeps the flushes, compactions and deletions of a RocksDB at its {@link BackgroundRate}. It has
+ * no thread: the rate is set by the writes, flushes and ingestions of the store, which are all that
+ * adds to its debt.
+ */
+final class RocksThrottle {
+    /** Of files that wait to be deleted; further ones go at once. */
+    private static final long TRASH_BYTES_MAX = 512L << 20;
+
+    private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final RocksDB db;
+    private final ColumnFamilyHandle items;
+    private final RocksSettings settings;
+    private final Path directory;
+    private final BackgroundRate rate = new BackgroundRate(System.nanoTime());
+
+    private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, 0, 0, 0);
+    private long lookAtNanos = System.nanoTime();
+    private int flushes;
+
+    /** Of the largest one under way. */
+    private long flushBytes;
+
+    interface Work {
+        void run() throws RocksDBException;
+    }
+
+    RocksThrottle(RocksDB db, ColumnFamilyHandle items, RocksSettings settings, Path directory) {
+        this.db = db;
+        this.items = items;
+        this.settings = settings;
+        this.directory = directory;
+    }
+
+    /** Before the write, which may wait for a flush. */
+    synchronized void onWrite(long bytes) throws RocksDBException {
+        long now = System.nanoTime();
+        rate.onWrite(bytes, now);
+        if (now - lookAtNanos >= 0) {
+            look();
+        }
+        adjust();
+    }
+
+    /** Runs what may wait for a flush, and leaves a file more. */
+    void flushing(Work work) throws RocksDBException {
+        long bytes = db.getLongProperty(items, "rocksdb.cur-size-all-mem-tables");
+        try {
+            onFlushBegun(bytes);
+            work.run();
+        } finally {
+            onFlushEnded();
+        }
+    }
+
+    private synchronized void onFlushBegun(long bytes) throws RocksDBException {
+        flushes++;
+        flushBytes = Math.max(flushBytes, bytes);
+        look();
+        adjust();
+    }
+
+    private synchronized void onFlushEnded() throws RocksDBException {
+        if (--flushes == 0) {
+            flushBytes = 0;
+        }
+        look();
+        adjust();
+    }
+
+    /** The store has no clients any more. */
+    void end() {
+        settings.limiter.setBytesPerSecond(BackgroundRate.BYTES_PER_SECOND_MAX);
+    }
+
+    long newestFiles() throws RocksDBException {
+        return Long.parseLong(db.getProperty(items, "rocksdb.num-files-at-level0"));
+    }
+
+    private void look() throws RocksDBException {
+        lookAtNanos = System.nanoTime() + LOOK_EVERY_NANOS;
+        debt =
+                new BackgroundRate.Debt(
+                        newestFiles(),
+                        db.getLongProperty(items, "rocksdb.estimate-pending-compaction-bytes"),
+                        db.getLongProperty(items, "rocksdb.live-sst-files-size"),
+                        directory.toFile().getUsableSpace());
+        // RocksDB knows no limit but a share of all its files, the trash included.
+        double trashBytesMax = debt.lacksRoom() ? 0 : TRASH_BYTES_MAX;
+        settings.deleter.setMaxTrashDBRatio(trashBytesMax / (settings.deleter.getTotalSize() + 1));
+    }
+
+    private void adjust() {
+        long bytesPerSecond = rate.bytesPerSecond(debt, flushBytes, System.nanoTime());
+        settings.limiter.setBytesPerSecond(bytesPerSecond);
+        settings.deleter.setDeleteRateBytesPerSecond(bytesPerSecond);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.stator.storage.store;
+
+import static dev.stator.storage.store.BackgroundRate.BYTES_PER_SECOND_MAX;
+import static dev.stator.storage.store.BackgroundRate.BYTES_PER_SECOND_MIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreWrite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** That RocksDB is given the {@link BackgroundRate}, and heeds it. */
+@Timeout(60)
+class RocksThrottleTest {
+    private static final long SEED = 1;
+    private static final byte[] KEY = {1};
+    private static final int MIB = 1 << 20;
+
+    @TempDir private Path directory;
+    private RocksPartitionStore store;
+    private long lsn;
+
+    @BeforeEach
+    void open() throws IOException {
+        assumeTrue(directory.toFile().getUsableSpace() > 2L << 30, "a full disk is not throttled");
+        store = RocksPartitionStore.create(directory, RocksStoreOptions.DEFAULT);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        if (store != null) {
+            store.close();
+        }
+    }
+
+    /** With a second row, so that files overlap: else compactions only move them. */
+    private void write(int bytes) throws IOException {
+        byte[] value = new byte[bytes];
+        new Random(SEED).nextBytes(value);
+        List<StoreWrite> rows =
+                List.of(new StoreWrite.Put(KEY, value), new StoreWrite.Put(new byte[] {2}, KEY));
+        store.write(List.of(new StoreBatch(1, ++lsn, rows, List.of())));
+    }
+
+    private static void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            assertThat(Thread.interrupted()).as("out of time").isFalse();
+            Thread.onSpinWait();
+        }
+    }
+
+    @Test
+    void theRateFollowsTheWrites() throws IOException {
+        write(100);
+        assertThat(store.settings().limiter.getBytesPerSecond()).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(store.settings().deleter.getDeleteRateBytesPerSecond())
+                .isEqualTo(BYTES_PER_SECOND_MIN);
+
+        write(4 * MIB);
+        assertThat(store.settings().limiter.getBytesPerSecond())
+                .isStrictlyBetween(BYTES_PER_SECOND_MIN, BYTES_PER_SECOND_MAX);
+    }
+
+    @Test
+    void flushesAndWhatCompactionsReadAndWriteAreLimited() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            write(MIB / 4);
+            store.flush();
+        }
+        await(() -> store.newestFiles() == 0);
+
+        // Four are written, these are read, and one is written again.
+        assertThat(store.settings().limiter.getTotalBytesThrough())
+                .isGreaterThanOrEqualTo(9 * MIB / 4);
+    }
+
+    @Test
+    void aStartDeletesTheTrashOfTheLastRun() throws IOException {
+        write(100);
+        store.close();
+        Path trash = Files.write(directory.resolve("000003.sst.trash"), new byte[3 * MIB]);
+
+        store = RocksPartitionStore.open(directory, RocksStoreOptions.DEFAULT);
+
+        await(() -> Files.notExists(trash));
+        assertThat(store.get(KEY)).hasSize(100);
+    }
+}
