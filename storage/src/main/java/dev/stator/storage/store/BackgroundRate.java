@@ -15,8 +15,8 @@ final class BackgroundRate {
     /** A flush is that much faster than the writes that fill the next memtable. */
     private static final int TIMES_WRITTEN = 8;
 
-    /** Writes of so long ago count for 1/e. */
-    private static final double RECENT_SECONDS = 0.25;
+    /** Writes of so long ago count for 1/e. A member that catches up writes in a burst. */
+    private static final double RECENT_SECONDS = 2;
 
     private static final int PENDING_SECONDS = 30;
 

@@ -17,9 +17,9 @@ class BackgroundRateTest {
     private long nowNanos = -5 * SECOND_NANOS;
     private final BackgroundRate rate = new BackgroundRate(nowNanos);
 
-    /** For two seconds, five times in each, as a store is written to. */
+    /** For ten seconds, five times in each, as a store is written to. */
     private void write(long bytesPerSecond) {
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 50; i++) {
             nowNanos += SECOND_NANOS / 5;
             rate.onWrite(bytesPerSecond / 5, nowNanos);
         }
@@ -39,10 +39,17 @@ class BackgroundRateTest {
     @Test
     void itStaysWellAheadOfWritesAndFallsAfterThem() {
         write(20 * MIB);
-        assertThat(with(LITTLE)).isBetween(160 * MIB, 240 * MIB);
+        assertThat(with(LITTLE)).isBetween(160 * MIB, 180 * MIB);
 
-        nowNanos += 2 * SECOND_NANOS;
+        nowNanos += 10 * SECOND_NANOS;
         assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+    }
+
+    @Test
+    void oneBurstOfWritesRaisesItLittle() {
+        rate.onWrite(4 * MIB, nowNanos);
+
+        assertThat(with(LITTLE)).isLessThan(20 * MIB);
     }
 
     @Test

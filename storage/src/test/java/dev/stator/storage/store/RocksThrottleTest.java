@@ -66,7 +66,7 @@ class RocksThrottleTest {
         assertThat(store.settings().deleter.getDeleteRateBytesPerSecond())
                 .isEqualTo(BYTES_PER_SECOND_MIN);
 
-        write(4 * MIB);
+        write(16 * MIB);
         assertThat(store.settings().limiter.getBytesPerSecond())
                 .isStrictlyBetween(BYTES_PER_SECOND_MIN, BYTES_PER_SECOND_MAX);
     }
