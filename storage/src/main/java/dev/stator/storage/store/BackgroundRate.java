@@ -23,10 +23,11 @@ final class BackgroundRate {
     /** Deleted ranges are no pending bytes, and are read before their room is free. */
     private static final int WHOLE_STORE_SECONDS = 3_600;
 
-    /** Each further one doubles the rate. RocksDB compacts from 4 on, and slows writes from 20. */
+    /** Each further one doubles the rate. RocksDB compacts from 4 on. */
     private static final int NEWEST_FILES_CALM = 8;
 
-    private static final int DOUBLINGS_MAX = 8;
+    /** Copies wait from here on, and the rate is the highest. RocksDB slows writes from 20 on. */
+    static final int NEWEST_FILES_MAX = 12;
 
     /** With less room on the disk, what compactions free is needed at once. */
     private static final long FREE_BYTES_MIN = 1L << 30;
@@ -62,10 +63,10 @@ final class BackgroundRate {
     }
 
     /**
-     * @param flushBytes of a flush under way, which is to take about a second at most
+     * @param flushBytes of a flush under way, which is to take a second, or two beside a compaction
      */
     long bytesPerSecond(Debt debt, long flushBytes, long nowNanos) {
-        if (debt.lacksRoom()) {
+        if (debt.lacksRoom() || debt.newestFiles() >= NEWEST_FILES_MAX) {
             return BYTES_PER_SECOND_MAX;
         }
         long written = (long) (recentBytes(nowNanos) / RECENT_SECONDS);
@@ -74,8 +75,7 @@ final class BackgroundRate {
                         + debt.pendingBytes() / PENDING_SECONDS
                         + debt.storedBytes() / WHOLE_STORE_SECONDS;
         long calm = bounded(Math.max(needed, flushBytes));
-        return bounded(
-                calm << Math.clamp(debt.newestFiles() - NEWEST_FILES_CALM, 0, DOUBLINGS_MAX));
+        return bounded(calm << Math.max(0, debt.newestFiles() - NEWEST_FILES_CALM));
     }
 
     private static long bounded(long bytesPerSecond) {

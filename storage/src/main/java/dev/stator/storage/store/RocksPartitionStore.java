@@ -52,9 +52,6 @@ public final class RocksPartitionStore implements PartitionStore {
 
     private static final int RESERVED_BYTES_MAX = 16 << 20;
 
-    /** RocksDB slows writes down from 20 on. */
-    private static final int NEWEST_FILES_MAX = 12;
-
     /** Deleted rows that are passed over to find out whether a range is empty. */
     private static final int SKIPPED_KEYS_MAX = 1_000;
 
@@ -81,7 +78,7 @@ public final class RocksPartitionStore implements PartitionStore {
         this.db = db;
         this.items = families.get(0);
         this.positionsFamily = families.get(1);
-        this.throttle = new RocksThrottle(db, items, settings, directory);
+        this.throttle = new RocksThrottle(db, items, positionsFamily, settings, directory);
     }
 
     /**
@@ -445,7 +442,7 @@ public final class RocksPartitionStore implements PartitionStore {
     /** Files that come faster than they are compacted would stall the writes of all groups. */
     private void awaitRoom() {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ROOM_MILLIS_MAX);
-        while (newestFiles() >= NEWEST_FILES_MAX
+        while (newestFiles() >= BackgroundRate.NEWEST_FILES_MAX
                 && System.nanoTime() - end < 0
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ROOM_LOOK_MILLIS));
@@ -487,7 +484,6 @@ public final class RocksPartitionStore implements PartitionStore {
             return;
         }
         try {
-            throttle.end();
             flushFamilies();
         } catch (RocksDBException e) {
             throw failure("flushing", e);
@@ -517,6 +513,7 @@ public final class RocksPartitionStore implements PartitionStore {
         if (!guard.close()) {
             return false;
         }
+        throttle.end();
         if (!guard.awaitUnused(CLOSE_MILLIS_MAX)) {
             throw new StoreException("the store is still in use");
         }

@@ -13,12 +13,13 @@ import org.rocksdb.RocksDBException;
  */
 final class RocksThrottle {
     /** Of files that wait to be deleted; further ones go at once. */
-    private static final long TRASH_BYTES_MAX = 512L << 20;
+    static final long TRASH_BYTES_MAX = 512L << 20;
 
     private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RocksDB db;
     private final ColumnFamilyHandle items;
+    private final ColumnFamilyHandle positions;
     private final RocksSettings settings;
     private final Path directory;
     private final BackgroundRate rate = new BackgroundRate(System.nanoTime());
@@ -26,6 +27,7 @@ final class RocksThrottle {
     private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, 0, 0, 0);
     private long lookAtNanos = System.nanoTime();
     private int flushes;
+    private boolean ended;
 
     /** Of the largest one under way. */
     private long flushBytes;
@@ -34,9 +36,15 @@ final class RocksThrottle {
         void run() throws RocksDBException;
     }
 
-    RocksThrottle(RocksDB db, ColumnFamilyHandle items, RocksSettings settings, Path directory) {
+    RocksThrottle(
+            RocksDB db,
+            ColumnFamilyHandle items,
+            ColumnFamilyHandle positions,
+            RocksSettings settings,
+            Path directory) {
         this.db = db;
         this.items = items;
+        this.positions = positions;
         this.settings = settings;
         this.directory = directory;
     }
@@ -78,19 +86,26 @@ final class RocksThrottle {
     }
 
     /** The store has no clients any more. */
-    void end() {
-        settings.limiter.setBytesPerSecond(BackgroundRate.BYTES_PER_SECOND_MAX);
+    synchronized void end() {
+        ended = true;
+        adjust();
     }
 
+    /** Of level 0 of the items. */
     long newestFiles() throws RocksDBException {
-        return Long.parseLong(db.getProperty(items, "rocksdb.num-files-at-level0"));
+        return newestFiles(items);
+    }
+
+    private long newestFiles(ColumnFamilyHandle family) throws RocksDBException {
+        return Long.parseLong(db.getProperty(family, "rocksdb.num-files-at-level0"));
     }
 
     private void look() throws RocksDBException {
         lookAtNanos = System.nanoTime() + LOOK_EVERY_NANOS;
         debt =
                 new BackgroundRate.Debt(
-                        newestFiles(),
+                        // Both wait for the one thread that compacts.
+                        Math.max(newestFiles(items), newestFiles(positions)),
                         db.getLongProperty(items, "rocksdb.estimate-pending-compaction-bytes"),
                         db.getLongProperty(items, "rocksdb.live-sst-files-size"),
                         directory.toFile().getUsableSpace());
@@ -100,7 +115,10 @@ final class RocksThrottle {
     }
 
     private void adjust() {
-        long bytesPerSecond = rate.bytesPerSecond(debt, flushBytes, System.nanoTime());
+        long bytesPerSecond =
+                ended
+                        ? BackgroundRate.BYTES_PER_SECOND_MAX
+                        : rate.bytesPerSecond(debt, flushBytes, System.nanoTime());
         settings.limiter.setBytesPerSecond(bytesPerSecond);
         settings.deleter.setDeleteRateBytesPerSecond(bytesPerSecond);
     }

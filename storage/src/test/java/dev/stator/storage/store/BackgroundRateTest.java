@@ -68,10 +68,10 @@ class BackgroundRateTest {
     }
 
     @Test
-    void newestFilesBringTheHighestRateBeforeRocksDbSlowsWritesAtTwenty() {
+    void newestFilesBringTheHighestRateOnceCopiesWait() {
         assertThat(with(new Debt(8, 0, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MIN);
         assertThat(with(new Debt(10, 0, 0, ROOM))).isEqualTo(4 * BYTES_PER_SECOND_MIN);
-        assertThat(with(new Debt(16, 0, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MAX);
+        assertThat(with(new Debt(12, 0, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MAX);
         assertThat(with(new Debt(72, Long.MAX_VALUE, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MAX);
     }
 

@@ -3,6 +3,7 @@ package dev.stator.storage.store;
 import static dev.stator.storage.store.BackgroundRate.BYTES_PER_SECOND_MAX;
 import static dev.stator.storage.store.BackgroundRate.BYTES_PER_SECOND_MIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.stator.core.store.StoreBatch;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.SstFileManager;
 
 /** That RocksDB is given the {@link BackgroundRate}, and heeds it. */
 @Timeout(60)
@@ -82,6 +84,17 @@ class RocksThrottleTest {
         // Four are written, these are read, and one is written again.
         assertThat(store.settings().limiter.getTotalBytesThrough())
                 .isGreaterThanOrEqualTo(9 * MIB / 4);
+    }
+
+    @Test
+    void theDeleterKnowsTheFilesAndKeepsItsTrashBounded() throws IOException {
+        write(MIB);
+        store.flush();
+
+        SstFileManager deleter = store.settings().deleter;
+        assertThat(deleter.getTotalSize()).isGreaterThan(MIB);
+        assertThat(deleter.getMaxTrashDBRatio() * deleter.getTotalSize())
+                .isCloseTo(RocksThrottle.TRASH_BYTES_MAX, withinPercentage(1));
     }
 
     @Test
