@@ -38,7 +38,7 @@ public final class UsageGauge {
                 System::nanoTime);
     }
 
-    /** Shards of one thread together work no longer than it does. */
+    /** Shards that share a thread count once: their busy times add up to that of the thread. */
     static long threadsOf(List<EventLoop> shards) {
         return shards.stream().map(EventLoop::thread).distinct().count();
     }
