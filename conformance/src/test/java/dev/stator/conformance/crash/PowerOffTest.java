@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PowerOffTest {
     private static final long SEED = Long.getLong("stator.seed", 1);
 
-    /** As many as it takes to cut the power of one node, of two and of all. */
+    /** The seed decides whether a cut takes the power of one node, of two or of all. */
     private static final int CUTS = 2;
 
     /** Begins with a cut of all three, after which nothing is left of a log without syncs. */
