@@ -1,11 +1,17 @@
 package dev.stator.conformance.clients;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.CredentialsFile;
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Credentials;
+import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.WaitingClient;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -31,6 +39,7 @@ class AccountsTest {
               - {accessKeyId: ada, secretAccessKey: one, account: "111111111111"}
               - {accessKeyId: bob, secretAccessKey: two, account: "222222222222"}
               - {accessKeyId: bob-for-now, secretAccessKey: three, account: "222222222222", sessionToken: token}
+              - {accessKeyId: olga, secretAccessKey: five, account: "111111111111", operator: true}
             """;
 
     private final Path file;
@@ -136,5 +145,44 @@ class AccountsTest {
                     .ignoreExceptions()
                     .until(() -> carol.listTables().tableNames().isEmpty());
         }
+    }
+
+    /** The type of the error, if any, and the body of the answer. */
+    private String administer(String id, String secret, String operation, String body)
+            throws IOException, InterruptedException {
+        try (ClientLoop loop = new ClientLoop();
+                WaitingClient client =
+                        new WaitingClient(
+                                loop,
+                                new Endpoint("stator", stator.endpoint()),
+                                new Credentials(id, secret, "us-east-1", "dynamodb"))) {
+            WaitingClient.Response response =
+                    client.call("StatorAdmin_20261221." + operation, body.getBytes(UTF_8));
+            return response.errorType() + " " + new String(response.body(), UTF_8);
+        }
+    }
+
+    /**
+     * Both keys are of one account. The changes name no node that exists, so all stays as it is.
+     */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ListNodes      | {}                            | "State":"ACTIVE"
+                    ListGroups     | {}                            | "Groups":[
+                    ListPartitions | {}                            | "Partitions":[
+                    ListEvents     | {}                            | "Events":[
+                    DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
+                    RemoveNode     | {"NodeName":"x"}              | no node 'x'
+                    ReplaceNode    | {"NodeName":"x"}              | no node 'x'
+                    """)
+    void adminOperationsAreForOperatorsOnly(String operation, String body, String answer)
+            throws Exception {
+        assertThat(administer("ada", "one", operation, body))
+                .startsWith("AccessDeniedException")
+                .contains("The access key is not an operator's");
+        assertThat(administer("olga", "five", operation, body)).contains(answer);
     }
 }
