@@ -1,16 +1,20 @@
 package dev.stator.conformance.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A fourth node joins a cluster while clients write, another one is taken out, and a third fails.
@@ -26,6 +30,7 @@ class DrainedNodeTest {
     @Test
     void whatADrainedNodeHadIsOnAnotherOneAndNoWriteIsLost() throws Exception {
         ThreeProcesses cluster = new ThreeProcesses(directory);
+        Instant began = Instant.now();
         Writers writers = new Writers(TABLE, cluster, 2);
         try {
             for (String name : ThreeProcesses.NAMES) {
@@ -56,9 +61,12 @@ class DrainedNodeTest {
                                             "(?s).*\\n\\d+ +"
                                                     + TABLE.name()
                                                     + " +\\w+ +[^\\n]*alpha.*"));
+            await().atMost(PATIENCE).untilAsserted(() -> checkNodes(cluster));
+            await().atMost(PATIENCE).untilAsserted(() -> checkGroups(cluster));
             assertThat(cluster.tool("admin", "drain", "alpha")).contains("nodes in 2 zones");
             assertThat(cluster.tool("admin", "remove", "gamma")).doesNotContain("gamma");
             assertThat(cluster.ends("gamma")).isTrue();
+            await().atMost(PATIENCE).untilAsserted(() -> checkEvents(cluster, began));
             writers.awaitMore(WRITES, List.of("alpha", "beta"));
             cluster.kill("alpha");
             assertThat(
@@ -80,5 +88,63 @@ class DrainedNodeTest {
         } finally {
             cluster.stop();
         }
+    }
+
+    /** The one list in what a command prints as JSON. */
+    private static JsonNode listed(ThreeProcesses cluster, String command, String member) {
+        String printed = cluster.tool("admin", command, "--json");
+        assertThat(printed).startsWith("{");
+        return JsonMapper.shared().readTree(printed).required(member);
+    }
+
+    private static String text(JsonNode object, String member) {
+        return object.required(member).stringValue();
+    }
+
+    private static void checkNodes(ThreeProcesses cluster) {
+        JsonNode nodes = listed(cluster, "nodes", "Nodes");
+        assertThat(nodes)
+                .extracting(
+                        node -> text(node, "Name"),
+                        node -> text(node, "Zone"),
+                        node -> text(node, "State"),
+                        node -> node.required("Replicas").intValue() > 0)
+                .containsExactlyInAnyOrder(
+                        tuple("alpha", "a", "ACTIVE", true),
+                        tuple("beta", "b", "ACTIVE", true),
+                        tuple("gamma", "g", "DRAINED", false),
+                        tuple(SPARE, "g", "ACTIVE", true));
+    }
+
+    private static void checkGroups(ThreeProcesses cluster) {
+        JsonNode groups = listed(cluster, "groups", "Groups");
+        assertThat(groups).extracting(group -> text(group, "Table")).contains(TABLE.name());
+        for (JsonNode group : groups) {
+            assertThat(text(group, "Leader")).isIn("alpha", "beta", SPARE);
+            assertThat(group.required("Members"))
+                    .allMatch(member -> text(member, "Role").equals("STORAGE"))
+                    .allMatch(member -> member.required("MissingEntries").longValue() >= 0)
+                    .extracting(member -> text(member, "Node"))
+                    .containsExactlyInAnyOrder("alpha", "beta", SPARE);
+        }
+    }
+
+    private static void checkEvents(ThreeProcesses cluster, Instant began) {
+        JsonNode events = listed(cluster, "events", "Events");
+        assertThat(events)
+                .extracting(event -> Instant.parse(text(event, "Time")))
+                .allSatisfy(time -> assertThat(time).isBetween(began, Instant.now()));
+        String lines = cluster.tool("admin", "events");
+        assertThat(lines.lines())
+                .containsExactlyElementsOf(
+                        events.valueStream()
+                                .map(event -> text(event, "Time") + "  " + text(event, "Event"))
+                                .toList());
+        assertThat(lines)
+                .containsSubsequence(
+                        "node 'giga' joins, in zone g",
+                        "node 'gamma' is drained",
+                        "the replica on node 'gamma' moves to another one: it is drained",
+                        "node 'gamma' is taken out of the cluster");
     }
 }
