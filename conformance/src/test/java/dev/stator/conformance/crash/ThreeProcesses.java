@@ -32,6 +32,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
 
 /**
  * A cluster of three processes on three loopback addresses, each started by {@code stator node}
@@ -199,6 +200,19 @@ final class ThreeProcesses {
         }
     }
 
+    /**
+     * Sends SIGTERM.
+     *
+     * @return the exit code
+     */
+    int terminate(String name) throws IOException, InterruptedException {
+        signal(name, "-TERM");
+        if (!ends(name)) {
+            throw new IllegalStateException(name + " survives SIGTERM");
+        }
+        return process(name).exitValue();
+    }
+
     /** Waits until a node has ended by itself. */
     boolean ends(String name) throws InterruptedException {
         return process(name).waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS);
@@ -251,15 +265,19 @@ final class ThreeProcesses {
 
     /** A client of one node's router that repeats nothing by itself. */
     DynamoDbClient client(String name) {
-        return DynamoDbClient.builder()
-                .endpointOverride(endpoints.get(name))
-                .region(Region.US_EAST_1)
-                .credentialsProvider(
-                        StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")))
+        return clientBuilder(name)
                 .overrideConfiguration(options ->
                         options.retryStrategy(AwsRetryStrategy.doNotRetry())
                                 .apiCallTimeout(CALL_TIME_MAX))
                 .build();
+    }
+
+    DynamoDbClientBuilder clientBuilder(String name) {
+        return DynamoDbClient.builder()
+                .endpointOverride(endpoint(name))
+                .region(Region.US_EAST_1)
+                .credentialsProvider(
+                        StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")));
     }
 
     /** Creates a table, as soon as the cluster serves. */

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -33,6 +35,7 @@ final class Writers {
     private final ConcurrentMap<String, Tally> tallies = new ConcurrentHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
+    private volatile Optional<SdkException> lastFailure = Optional.empty();
 
     /** What the writers through one node were told. */
     private static final class Tally {
@@ -44,6 +47,17 @@ final class Writers {
     }
 
     Writers(KeyedTable table, ThreeProcesses cluster, int perNode) {
+        this(table, cluster, perNode, cluster::client);
+    }
+
+    /**
+     * @param clients makes a client for each writer, from the name of its node
+     */
+    Writers(
+            KeyedTable table,
+            ThreeProcesses cluster,
+            int perNode,
+            Function<String, DynamoDbClient> clients) {
         this.table = table;
         this.cluster = cluster;
         ThreeProcesses.NAMES.forEach(node -> tallies.put(node, new Tally()));
@@ -55,7 +69,7 @@ final class Writers {
                         Thread.ofPlatform()
                                 .daemon()
                                 .name("writer-" + writer)
-                                .start(() -> write(cluster.client(node), writer, tally)));
+                                .start(() -> write(clients.apply(node), writer, tally)));
             }
         }
     }
@@ -80,6 +94,7 @@ final class Writers {
                     }
                 } catch (SdkException notAcknowledged) {
                     // Whether it was done is unknown; the next key is another.
+                    lastFailure = Optional.of(notAcknowledged);
                     tally.refused = notAcknowledged.getCause() instanceof ConnectException;
                     LockSupport.parkNanos(BACK_OFF_NANOS);
                 }
@@ -94,6 +109,10 @@ final class Writers {
 
     Set<String> acknowledged() {
         return acknowledged;
+    }
+
+    Optional<SdkException> lastFailure() {
+        return lastFailure;
     }
 
     /** Waits until as many more writes were acknowledged through each of these nodes. */
