@@ -60,7 +60,7 @@ final class NodeProcess implements RunningServer {
     private final NodeConfig config;
     private final int processors;
     private final NodeSecurity security;
-    private final WallClocks clocks = new WallClocks();
+    private final WallClocks clocks;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Optional<String> stopReason = Optional.empty();
@@ -77,6 +77,12 @@ final class NodeProcess implements RunningServer {
     private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
 
     NodeProcess(NodeConfig config, int processors) throws StartException, InterruptedException {
+        this(config, processors, new WallClocks());
+    }
+
+    NodeProcess(NodeConfig config, int processors, WallClocks clocks)
+            throws StartException, InterruptedException {
+        this.clocks = clocks;
         this.processors = processors;
         this.config = config;
         this.security = NodeSecurity.start(config);

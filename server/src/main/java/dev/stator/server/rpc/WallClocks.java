@@ -66,7 +66,7 @@ public final class WallClocks {
         }
     }
 
-    WallClocks(LongSupplier wallMillis, LongSupplier nanos) {
+    public WallClocks(LongSupplier wallMillis, LongSupplier nanos) {
         this.wallMillis = wallMillis;
         this.nanos = nanos;
     }
