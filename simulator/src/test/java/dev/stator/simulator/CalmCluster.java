@@ -85,12 +85,25 @@ abstract class CalmCluster {
     private final Map<GroupId, Long> servedAtNanos = new TreeMap<>();
 
     CalmCluster(int nodes) {
+        this(nodes, 0);
+    }
+
+    /**
+     * @param latecomers machines that may join
+     */
+    CalmCluster(int nodes, int latecomers) {
         simulation = new Simulation(1, new Trace(0, _ -> {}));
         cluster =
                 new SimulatedCluster(
                         simulation,
                         new SimulatedCluster.Setup(
-                                nodes, 0, false, 1, Timing.DEFAULT, USUAL, PlantedBug.NONE),
+                                nodes,
+                                latecomers,
+                                false,
+                                1,
+                                Timing.DEFAULT,
+                                USUAL,
+                                PlantedBug.NONE),
                         new Observer());
     }
 

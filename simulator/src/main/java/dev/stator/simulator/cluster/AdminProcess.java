@@ -73,7 +73,7 @@ final class AdminProcess {
         /** Some machines are full, nearly full or busy, by their identities. */
         @Override
         public NodeUsage usage() {
-            return process.node().cluster().setup().isLarge()
+            return process.node().cluster().isAtEase()
                     ? AT_EASE
                     : USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
         }

@@ -106,6 +106,7 @@ public final class SimulatedCluster {
     private final NodeList founders;
     private int partitionsMax;
     private boolean filesFail = true;
+    private boolean atEase;
 
     private Consumer<SimulatedNode> onSplit = _ -> {};
     private final SequencedMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
@@ -250,6 +251,15 @@ public final class SimulatedCluster {
 
     boolean filesFail() {
         return filesFail;
+    }
+
+    /** From now on no machine is full or busy. */
+    public void putAtEase() {
+        atEase = true;
+    }
+
+    boolean isAtEase() {
+        return atEase || setup.isLarge();
     }
 
     /** Whom to tell of each node that writes the entry of a split into its log. */

@@ -1,0 +1,110 @@
+package dev.stator.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.simulator.cluster.SimulatedNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/** Three nodes become six, and six three, while clients write. */
+class GrowAndShrinkTest {
+    private static final long SECOND = CalmCluster.SECOND;
+    private static final int PARTITIONS = 12;
+
+    private static final class Busy extends CalmCluster {
+        private static final int ITEMS = 100;
+        private static final long PATIENCE_NANOS = 120 * SECOND;
+
+        /** The nodes whose routers take the writes, in turn. */
+        private List<SimulatedNode> routers = cluster.nodes();
+
+        private int written;
+
+        /** Of the four machines that may join, one is in a fourth zone. */
+        Busy() {
+            super(3, 4);
+            cluster.putAtEase();
+            createTable(PARTITIONS);
+        }
+
+        void writeUntil(String what, BooleanSupplier done) {
+            long endNanos = simulation.nowNanos() + PATIENCE_NANOS;
+            while (!done.getAsBoolean()) {
+                assertThat(simulation.nowNanos()).as(what).isLessThan(endNanos);
+                write(routers.get(written % routers.size()), written / routers.size() % ITEMS);
+                written++;
+                simulation.runFor(20 * MILLIS);
+                assertThat(failures).isEmpty();
+            }
+        }
+
+        void writeEachItemByEachRouter() {
+            int enough = written + ITEMS * routers.size();
+            writeUntil("all items are written", () -> written >= enough);
+        }
+
+        AdminResponse administer(AdminRequest request) {
+            List<AdminResponse> answers = new ArrayList<>();
+            routers.getFirst().administer(request, answers::add);
+            writeUntil(request.toString(), () -> !answers.isEmpty());
+            return answers.getFirst();
+        }
+
+        void join(SimulatedNode node) {
+            assertThat(administer(new AdminRequest.AddNode(node.place())))
+                    .isInstanceOfSatisfying(
+                            AdminResponse.NodeAdded.class,
+                            added -> cluster.join(node, added.nodes()));
+            writeUntil(node.name() + " has started", node::isRunning);
+        }
+    }
+
+    private static long wholeReplicas(SimulatedNode node) {
+        return node.replicas().stream().filter(ReplicaStatus::whole).count();
+    }
+
+    @Test
+    void replicasSpreadOverNewNodesAndLeaveDrainedOnesAndNoWriteFails() {
+        Busy busy = new Busy();
+        List<SimulatedNode> founders = busy.cluster.nodes();
+        List<String> zones = founders.stream().map(node -> node.place().zone()).toList();
+        List<SimulatedNode> newcomers =
+                busy.cluster.apart().stream()
+                        .filter(node -> zones.contains(node.place().zone()))
+                        .toList();
+        int groups = busy.leaders().size();
+        assertThat(groups).isGreaterThan(PARTITIONS);
+
+        newcomers.forEach(busy::join);
+        busy.routers = busy.cluster.nodes();
+        assertThat(busy.routers).hasSize(6);
+        busy.writeUntil(
+                "each node has half of the replicas of its zone",
+                () ->
+                        busy.routers.stream()
+                                .allMatch(node -> Math.abs(2 * wholeReplicas(node) - groups) <= 1));
+
+        busy.routers = newcomers;
+        for (SimulatedNode node : founders) {
+            busy.administer(new AdminRequest.DrainNode(node.name(), true));
+            busy.writeUntil(node.name() + " has no replica", () -> node.replicas().isEmpty());
+            // A removal ends a simulated node like a crash, so no route may lead there any more.
+            busy.writeEachItemByEachRouter();
+            busy.administer(new AdminRequest.RemoveNode(node.name()));
+            busy.writeUntil(node.name() + " has left", () -> !busy.cluster.nodes().contains(node));
+        }
+        busy.writeEachItemByEachRouter();
+        busy.simulation.runFor(SECOND);
+
+        assertThat(busy.cluster.nodes()).isEqualTo(newcomers);
+        assertThat(newcomers).allMatch(node -> wholeReplicas(node) == groups);
+        assertThat(busy.leaders()).hasSize(groups);
+        assertThat(busy.failures).isEmpty();
+        assertThat(busy.underWay).isZero();
+    }
+}
