@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -25,11 +27,19 @@ class DrainedNodeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int WRITES = 50;
 
-    @TempDir private Path directory;
+    private final ThreeProcesses cluster;
+
+    DrainedNodeTest(@TempDir Path directory) throws IOException {
+        cluster = new ThreeProcesses(directory);
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        cluster.stop();
+    }
 
     @Test
     void whatADrainedNodeHadIsOnAnotherOneAndNoWriteIsLost() throws Exception {
-        ThreeProcesses cluster = new ThreeProcesses(directory);
         Instant began = Instant.now();
         Writers writers = new Writers(TABLE, cluster, 2);
         try {
@@ -61,12 +71,12 @@ class DrainedNodeTest {
                                             "(?s).*\\n\\d+ +"
                                                     + TABLE.name()
                                                     + " +\\w+ +[^\\n]*alpha.*"));
-            await().atMost(PATIENCE).untilAsserted(() -> checkNodes(cluster));
-            await().atMost(PATIENCE).untilAsserted(() -> checkGroups(cluster));
+            await().atMost(PATIENCE).untilAsserted(this::checkNodes);
+            await().atMost(PATIENCE).untilAsserted(this::checkGroups);
             assertThat(cluster.tool("admin", "drain", "alpha")).contains("nodes in 2 zones");
             assertThat(cluster.tool("admin", "remove", "gamma")).doesNotContain("gamma");
             assertThat(cluster.ends("gamma")).isTrue();
-            await().atMost(PATIENCE).untilAsserted(() -> checkEvents(cluster, began));
+            await().atMost(PATIENCE).untilAsserted(() -> checkEvents(began));
             writers.awaitMore(WRITES, List.of("alpha", "beta"));
             cluster.kill("alpha");
             assertThat(
@@ -85,13 +95,11 @@ class DrainedNodeTest {
                                     .ignoreExceptionsInstanceOf(SdkException.class)
                                     .until(() -> TABLE.storedKeys(client), keys -> !keys.isEmpty()))
                     .containsAll(writers.acknowledged());
-        } finally {
-            cluster.stop();
         }
     }
 
     /** The one list in what a command prints as JSON. */
-    private static JsonNode listed(ThreeProcesses cluster, String command, String member) {
+    private JsonNode listed(String command, String member) {
         String printed = cluster.tool("admin", command, "--json");
         assertThat(printed).startsWith("{");
         return JsonMapper.shared().readTree(printed).required(member);
@@ -101,8 +109,8 @@ class DrainedNodeTest {
         return object.required(member).stringValue();
     }
 
-    private static void checkNodes(ThreeProcesses cluster) {
-        JsonNode nodes = listed(cluster, "nodes", "Nodes");
+    private void checkNodes() {
+        JsonNode nodes = listed("nodes", "Nodes");
         assertThat(nodes)
                 .extracting(
                         node -> text(node, "Name"),
@@ -116,8 +124,8 @@ class DrainedNodeTest {
                         tuple(SPARE, "g", "ACTIVE", true));
     }
 
-    private static void checkGroups(ThreeProcesses cluster) {
-        JsonNode groups = listed(cluster, "groups", "Groups");
+    private void checkGroups() {
+        JsonNode groups = listed("groups", "Groups");
         assertThat(groups).extracting(group -> text(group, "Table")).contains(TABLE.name());
         for (JsonNode group : groups) {
             assertThat(text(group, "Leader")).isIn("alpha", "beta", SPARE);
@@ -129,8 +137,8 @@ class DrainedNodeTest {
         }
     }
 
-    private static void checkEvents(ThreeProcesses cluster, Instant began) {
-        JsonNode events = listed(cluster, "events", "Events");
+    private void checkEvents(Instant began) {
+        JsonNode events = listed("events", "Events");
         assertThat(events)
                 .extracting(event -> Instant.parse(text(event, "Time")))
                 .allSatisfy(time -> assertThat(time).isBetween(began, Instant.now()));
