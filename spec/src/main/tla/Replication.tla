@@ -170,6 +170,9 @@ OnPersisted(r, records) ==
 
 Confirmed(r, b) == IF b = NONE THEN 0 ELSE accepted[r][b]
 
+(* An entry that comes into the log from a store or a snapshot brings the promise of its ballot. *)
+PromiseAtLeast(b, entries) == IF entries = <<>> THEN b ELSE Max(b, entries[Len(entries)])
+
 (* Power is cut and comes back.  Of the records under way the disk keeps the first few, or none; *)
 (* everything else that was in memory is gone.  The store restarts from what it had flushed, and *)
 (* the log goes on above it where its own record of that is missing (Acceptor.startFrom): where  *)
@@ -182,15 +185,16 @@ Restart(r) ==
                         \/ flushed[r] > 0 /\ kept.log[flushed[r]] # storeLog[flushed[r]]
             newLog == IF logLacks THEN storeLog ELSE kept.log
             newBase == IF logLacks THEN flushed[r] ELSE kept.base
-            confirmed == Confirmed(r, kept.promised)
-        IN  /\ promised' = [promised EXCEPT ![r] = kept.promised]
+            b == PromiseAtLeast(kept.promised, storeLog)
+            confirmed == Confirmed(r, b)
+        IN  /\ promised' = [promised EXCEPT ![r] = b]
             /\ log' = [log EXCEPT ![r] = newLog]
             /\ base' = [base EXCEPT ![r] = newBase]
             /\ committed' = [committed EXCEPT ![r] = applied]
             /\ disk' = [disk EXCEPT ![r] = kept]
             /\ unsynced' = [unsynced EXCEPT ![r] =
                    IF logLacks
-                   THEN <<[state |-> [promised |-> kept.promised, log |-> newLog, base |-> newBase],
+                   THEN <<[state |-> [promised |-> b, log |-> newLog, base |-> newBase],
                            held |-> confirmed]>>
                    ELSE <<>>]
             /\ held' = [held EXCEPT ![r] = confirmed]
@@ -500,6 +504,7 @@ OnSnapshotInstalled(r, b, lsn) ==
     LET content == Prefix(proposed[b], lsn)
         keepsLog == lsn >= base[r] /\ lsn <= Len(log[r]) /\ log[r][lsn] = content[lsn]
         newLog == IF keepsLog THEN log[r] ELSE content
+        p == PromiseAtLeast(promised[r], content)
     IN  /\ Stores
         /\ r \in Storage
         /\ lsn \in 1..announced[b]
@@ -511,9 +516,10 @@ OnSnapshotInstalled(r, b, lsn) ==
         /\ committed' = [committed EXCEPT ![r] = lsn]
         /\ flushed' = [flushed EXCEPT ![r] = lsn]
         /\ campaign' = [campaign EXCEPT ![r] = NoCampaign]
-        /\ held' = [held EXCEPT ![r] = Min(@, Len(newLog))]
-        /\ UNCHANGED <<promised, leads, holds, prepared, sending, acknowledged>>
-        /\ Persist(r, [promised |-> promised[r], log |-> newLog, base |-> lsn], held'[r])
+        /\ IF p > promised[r] THEN Promise(r, p) ELSE UNCHANGED <<promised, leads, holds>>
+        /\ held' = [held EXCEPT ![r] = IF p > promised[r] THEN 0 ELSE Min(@, Len(newLog))]
+        /\ UNCHANGED <<prepared, sending, acknowledged>>
+        /\ Persist(r, [promised |-> p, log |-> newLog, base |-> lsn], held'[r])
 
 (***************************************************************************)
 (* The behaviour.                                                          *)
@@ -563,6 +569,9 @@ CommittedIsHeld ==
         /\ committed[r] <= Len(log[r])
         /\ base[r] <= committed[r]
         /\ r \in Storage => base[r] <= flushed[r]
+
+(* A replica holds no entry of a ballot above its promise.  With five voters, Agreement needs it. *)
+LogIsPromised == \A r \in Replica : \A lsn \in 1..Len(log[r]) : log[r][lsn] <= promised[r]
 
 (* No two entries are committed at one LSN.                                                      *)
 Agreement ==

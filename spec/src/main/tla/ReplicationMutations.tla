@@ -80,6 +80,9 @@ CutsWhatIsNotFlushed(r, lsn, committedLsn) == Max(base[r], Min(lsn, committedLsn
 CutsWhatOneHasFlushed == CHOOSE lsn \in {flushed[r] : r \in Storage} :
     \A r \in Storage : flushed[r] <= lsn
 
+(* PromiseAtLeast: a store or a snapshot leaves the promise as it is.                            *)
+KeepsALowerPromise(b, entries) == b
+
 (* Helps: a late snapshot replaces a log that has got past it.                                   *)
 InstallsLateSnapshots(r, lsn) == leads[r] = NONE
 =============================================================================

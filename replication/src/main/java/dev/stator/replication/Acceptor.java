@@ -101,10 +101,13 @@ final class Acceptor {
                 "the store lacks what the log has cut",
                 appliedLsn,
                 log.baseLsn());
+        boolean hasRisen = promiseAtLeast(appliedBallot);
         if (appliedLsn > log.lastLsn() || !log.ballotAt(appliedLsn).equals(appliedBallot)) {
             log.restartAt(appliedLsn, appliedBallot);
             log.beginWith(configuration); // The record names them.
             persist(new GroupRecord.Checkpoint(promised, appliedLsn, appliedBallot, List.of()));
+        } else if (hasRisen) {
+            persist(new GroupRecord.Promised(promised));
         }
         log.beginWith(configuration);
         committedLsn = appliedLsn;
@@ -132,6 +135,7 @@ final class Acceptor {
 
     /** What is held above a committed entry, and belongs to it, stays: others rely on that. */
     private void goOnAbove(long lsn, Ballot ballot, Configuration configuration) {
+        promiseAtLeast(ballot);
         if (lsn <= log.lastLsn() && lsn >= log.baseLsn() && log.ballotAt(lsn).equals(ballot)) {
             log.trimTo(lsn);
         } else {
@@ -356,11 +360,25 @@ final class Acceptor {
      */
     void promise(Ballot ballot) {
         Invariants.check(ballot.isAbove(promised), "promises only rise", ballot, promised);
+        promiseAtLeast(ballot);
+        persist(new GroupRecord.Promised(ballot));
+    }
+
+    /**
+     * In memory only. Also for the ballot of an entry that comes into the log from a store or a
+     * snapshot: else a leader of an earlier ballot would be told that its own entry is held there.
+     *
+     * @return whether the promise has risen
+     */
+    private boolean promiseAtLeast(Ballot ballot) {
+        if (!ballot.isAbove(promised)) {
+            return false;
+        }
         countOut();
         promised = ballot;
         trimLsn = 0;
         leaderBallot = Ballot.NONE;
-        persist(new GroupRecord.Promised(ballot));
+        return true;
     }
 
     private void countOut() {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica's store and its log: after a restart, a loss, and a snapshot. */
 class ReplicaStoreTest extends OneMember {
@@ -36,6 +38,41 @@ class ReplicaStoreTest extends OneMember {
         member.onPersist = record -> named.add(member.group.baseMembers());
         member.group.startFrom(5, LED, later);
         assertThat(named).containsExactly(later.members());
+    }
+
+    private void assertThatTheDeposedLeaderIsRefused(Ballot later) {
+        member.sent.clear();
+        member.receive(B, accept(LED, 5, LED, 0, LED));
+
+        assertThat(member.takeSent(B, GroupMessage.class))
+                .containsExactly(new GroupMessage.Refusal(LED, later, false));
+        assertThat(member.disk.promised()).isEqualTo(later);
+    }
+
+    /** The store may be flushed before the log has the promise. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theBallotOfWhatItsStoreHoldsIsPromised(boolean logBeginsThere) {
+        Ballot later = new Ballot(2, C);
+        restartWith(
+                logBeginsThere
+                        ? new GroupRecord.Checkpoint(LED, 6, later, List.of())
+                        : new GroupRecord.Promised(LED));
+
+        member.group.startFrom(6, later, FIRST);
+
+        assertThatTheDeposedLeaderIsRefused(later);
+    }
+
+    @Test
+    void theBallotOfASnapshotIsPromised() {
+        Ballot later = new Ballot(2, C);
+        member.receive(B, accept(LED, 1));
+        member.group.loseStore();
+
+        member.group.onSnapshotInstalled(6, later, FIRST);
+
+        assertThatTheDeposedLeaderIsRefused(later);
     }
 
     @Test
