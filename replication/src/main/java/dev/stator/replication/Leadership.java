@@ -437,6 +437,9 @@ final class Leadership {
         if (follower.returning() == null) {
             follower.flushedLsn = nowhere ? 0 : Math.max(follower.flushedLsn, behind.flushedLsn());
         }
+        if (!nowhere && follower.isResentFrom(behind.tryFromLsn())) {
+            return;
+        }
         if (isCut) {
             if (nowhere || !follower.livesOnLog() || !port.hasBacklog()) {
                 needSnapshot(follower, nowNanos);
@@ -445,7 +448,7 @@ final class Leadership {
             follower.backlog.begin();
         }
         follower.askedInVain = 0;
-        follower.rewindTo(Math.min(behind.tryFromLsn(), acceptor.log().lastLsn() + 1));
+        follower.resendFrom(Math.min(behind.tryFromLsn(), acceptor.log().lastLsn() + 1));
         follower.needsSnapshot = false;
         sendNext(follower, nowNanos);
     }
@@ -691,7 +694,7 @@ final class Leadership {
             return;
         }
         follower.backlog.end();
-        follower.askedInVain++;
+        follower.asked();
         if (follower.askedInVain > 1) {
             port.unanswered(follower.node);
         }

@@ -43,6 +43,12 @@ final class Progress {
      */
     boolean probing;
 
+    /**
+     * From where the log was sent again because the member refused something; or NONE. All that was
+     * on its way behind a lost message is refused in the same words.
+     */
+    private long resentFromLsn = NONE;
+
     /** Nothing of the log helps the member, in memory or in files. */
     boolean needsSnapshot;
 
@@ -281,6 +287,23 @@ final class Progress {
         forgetMessages();
     }
 
+    /** The same for a refusal, of which more may come. */
+    void resendFrom(long lsn) {
+        rewindTo(lsn);
+        resentFromLsn = lsn;
+    }
+
+    /** Whether what a refusal asks for is on its way. */
+    boolean isResentFrom(long lsn) {
+        return resentFromLsn == lsn && !inFlight.isEmpty();
+    }
+
+    /** The member is asked what it holds: a refusal from now on may be of what was sent again. */
+    void asked() {
+        askedInVain++;
+        resentFromLsn = NONE;
+    }
+
     /**
      * Whether another message with entries may leave. While the window to the member's node is
      * full, a group has one short message on its way: so none waits for another one.
@@ -310,6 +333,7 @@ final class Progress {
 
     /** No answer is expected to what is on its way. */
     void forgetMessages() {
+        resentFromLsn = NONE;
         forgetMessagesUpTo(Long.MAX_VALUE);
     }
 
@@ -323,6 +347,7 @@ final class Progress {
         matchLsn = Math.max(matchLsn, lsn);
         nextLsn = Math.max(nextLsn, matchLsn + 1);
         probing = false;
+        resentFromLsn = NONE;
         needsSnapshot = false;
         forgetMessagesUpTo(matchLsn);
     }

@@ -65,6 +65,29 @@ class WindowTest extends OneMember {
     }
 
     @Test
+    void oneLostMessageIsSentAgainOnceUntilThatIsLostAsWell() {
+        Ballot ballot = leadWithB();
+        renewedBy(B, 1);
+        for (int i = 0; i < 4; i++) {
+            propose(1);
+        }
+        member.sent.clear();
+        GroupMessage refusal = new GroupMessage.Behind(ballot, 2, 0);
+
+        for (int i = 0; i < 3; i++) {
+            member.receive(B, refusal);
+        }
+        assertThat(entriesSentToB()).containsExactly(4);
+
+        now += TIMING.retransmitNanos();
+        renewedBy(B, 1);
+        member.group.onTick(now, true);
+        assertThat(entriesSentToB()).as("it is asked").containsExactly(0);
+        member.receive(B, refusal);
+        assertThat(entriesSentToB()).containsExactly(4);
+    }
+
+    @Test
     void whatWasSentToAMemberThatIsWantedNoMoreLeavesIt() {
         NodeId d = new NodeId(0, 4);
         Ballot ballot = leadWithB();
