@@ -8,7 +8,6 @@ import dev.stator.core.partition.ChangeReading;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.partition.PartitionHost.Urgency;
-import dev.stator.core.partition.UnappliableEntryException;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -514,19 +513,22 @@ final class HostedReplica
         if (stopped || defect != null || isVoid) {
             return; // What follows an entry that was not applied cannot be applied either.
         }
+        StoreBatch effects;
         try {
-            StoreBatch batch = fitted.apply(partition.apply(entry));
-
-            freshness.committed(entry.lsn(), entry.ballot());
-            shard.port().applyToStore(batch);
-            hasLogged |= batch.logged().isPresent();
-            shard.snapshots().pace().onCommitted(id(), entry.lsn(), shard.nowNanos());
-            Urgency urgency = partition.urgency();
-            if (urgency != null) {
-                hastenStore(urgency);
-            }
-        } catch (UnappliableEntryException e) {
+            effects = partition.apply(entry);
+        } catch (RuntimeException e) { // Every replica meets the same entry, also after a restart.
+            shard.port().applyFailed(id(), e);
             note(new Defect("entry " + entry + " cannot be applied: " + e.getMessage(), false));
+            return;
+        }
+        StoreBatch batch = fitted.apply(effects);
+        freshness.committed(entry.lsn(), entry.ballot());
+        shard.port().applyToStore(batch);
+        hasLogged |= batch.logged().isPresent();
+        shard.snapshots().pace().onCommitted(id(), entry.lsn(), shard.nowNanos());
+        Urgency urgency = partition.urgency();
+        if (urgency != null) {
+            hastenStore(urgency);
         }
     }
 

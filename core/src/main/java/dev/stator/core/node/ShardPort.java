@@ -217,6 +217,9 @@ public interface ShardPort {
     /** A client's expression could not be evaluated: a mistake in this program, to be reported. */
     void evaluationFailed(GroupId group, Throwable cause);
 
+    /** The same of a committed entry that could not be applied; its replica stops. */
+    void applyFailed(GroupId group, RuntimeException cause);
+
     /**
      * A replica has stopped because it cannot go on, or has given up its damaged content until a
      * snapshot replaces it; the others carry the group.

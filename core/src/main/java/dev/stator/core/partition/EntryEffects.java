@@ -62,7 +62,7 @@ record EntryEffects(
     }
 
     /**
-     * @throws UnappliableEntryException if this replica does not know the command
+     * @throws MalformedEncodingException if this replica does not know the command
      */
     static EntryEffects of(
             LogEntry entry, ReplicaDescriptor partition, LocalIndexes local, Records before) {
@@ -122,7 +122,7 @@ record EntryEffects(
             Entry entry, ReplicaDescriptor partition, LocalIndexes local, Records before) {
         GroupId group = partition.group();
         EncodedCommand encoded = entry.command();
-        return switch (decode(entry)) {
+        return switch (CommandCodec.decode(encoded)) {
             case Command.Changes(List<Change> changes) -> {
                 List<StoreWrite> items = writes(partition, changes);
                 yield new EntryEffects(items, List.of(), List.of(), maxDeleteOf(changes), before);
@@ -311,14 +311,6 @@ record EntryEffects(
         List<StoreWrite> all = new ArrayList<>(items);
         all.addAll(rows);
         return all;
-    }
-
-    private static Command decode(Entry entry) {
-        try {
-            return CommandCodec.decode(entry.command());
-        } catch (MalformedEncodingException e) {
-            throw new UnappliableEntryException(entry.lsn(), String.valueOf(e.getMessage()), e);
-        }
     }
 
     private static long maxDeleteOf(List<Change> changes) {

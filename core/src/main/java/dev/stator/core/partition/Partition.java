@@ -278,7 +278,7 @@ public final class Partition {
      * Takes the next committed entry. The store is to take the batch, after those of the entries
      * before it, and {@link #applied} to be called then.
      *
-     * @throws UnappliableEntryException if this replica does not know how to; nothing was done
+     * @throws MalformedEncodingException if this replica does not know how to; nothing was done
      */
     public StoreBatch apply(LogEntry entry) {
         Invariants.check(

@@ -104,6 +104,7 @@ final class ShardEffects implements ShardPort {
     final List<Runnable> flushes = new ArrayList<>();
     final List<Runnable> logFlushes = new ArrayList<>();
     final List<GroupId> stopped = new ArrayList<>();
+    final List<RuntimeException> applyFailures = new ArrayList<>();
     final List<Consumer<byte @Nullable []>> reads = new ArrayList<>();
     final List<Consumer<String>> readsDamaged = new ArrayList<>();
     final List<ScriptedView> views = new ArrayList<>();
@@ -260,6 +261,11 @@ final class ShardEffects implements ShardPort {
     @Override
     public void evaluationFailed(GroupId group, Throwable cause) {
         throw new AssertionError(cause);
+    }
+
+    @Override
+    public void applyFailed(GroupId group, RuntimeException cause) {
+        applyFailures.add(cause);
     }
 
     @Override

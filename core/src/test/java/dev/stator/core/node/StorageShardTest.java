@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.format.Command;
+import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
@@ -39,6 +40,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a shard does with its log at a start, with snapshots it gets, and with what it drops. */
 class StorageShardTest extends ShardFixture {
@@ -204,15 +207,26 @@ class StorageShardTest extends ShardFixture {
         return CommandCodec.encode(new Command.Changes(List.of()));
     }
 
-    @Test
-    void anEntryThatCannotBeAppliedStopsItsReplicaAndNoOther() {
-        byte[] ofALaterVersion = {(byte) 0x7F};
+    /** One of a later version, and one that violates an invariant. */
+    static List<byte[]> badCommands() {
+        Change ofAnotherPartition = new Change.Delete(KeyRange.segment(1, 2).from(), 1);
+        return List.of(
+                new byte[] {0x7F},
+                CommandCodec.encode(new Command.Changes(List.of(ofAnotherPartition))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("badCommands")
+    void anEntryThatCannotBeAppliedStopsItsReplicaAndNoOther(byte[] bad) {
         shard.start(Map.of(), 0);
-        shard.host(replica(A, B, C));
+        shard.host(
+                new ReplicaDescriptor(
+                        GROUP, 1, KeyRange.segment(0, 2), replica(A, B, C).members()));
         shard.host(new ReplicaDescriptor(OTHER_GROUP, 2, KeyRange.ALL, replica(A, B, C).members()));
 
-        deliver(B, accept(GROUP, ofALaterVersion, command()));
+        deliver(B, accept(GROUP, bad, command()));
         shard.flush(0);
+        assertThat(effects.applyFailures).hasSize(1);
         assertThat(effects.stopped).containsExactly(GROUP);
         assertThat(effects.batches).extracting(StoreBatch::appliedLsn).containsExactly(1L);
         assertThat(shard.status(0)).extracting(ReplicaStatus::stopped).containsExactly(true, false);

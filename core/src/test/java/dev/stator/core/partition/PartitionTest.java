@@ -38,6 +38,7 @@ import dev.stator.core.wire.PartitionResponse.Written;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
+import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.DocumentPath;
@@ -671,8 +672,7 @@ class PartitionTest {
                         new byte[] {2});
         leader.partition.stopLeading();
         assertThatThrownBy(() -> leader.partition.apply(unknown))
-                .isInstanceOfSatisfying(
-                        UnappliableEntryException.class, e -> assertThat(e.lsn()).isEqualTo(2))
+                .isInstanceOf(MalformedEncodingException.class)
                 .hasMessageContaining("unknown version of a command: 2");
         assertThat(leader.partition.appliedLsn()).isEqualTo(1);
         leader.lead();

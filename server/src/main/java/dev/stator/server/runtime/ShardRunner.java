@@ -560,6 +560,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     }
 
     @Override
+    public void applyFailed(GroupId group, RuntimeException cause) {
+        LOG.error("an entry of {} could not be applied", group, cause);
+    }
+
+    @Override
     public void replicaStopped(GroupId group, String reason) {
         LOG.error("the replica of {} cannot go on as it is: {}", group, reason);
     }

@@ -589,6 +589,11 @@ final class ShardProcess implements ShardPort {
     }
 
     @Override
+    public void applyFailed(GroupId group, RuntimeException cause) {
+        process.node().cluster().observer().failed(process.node(), cause);
+    }
+
+    @Override
     public void replicaStopped(GroupId group, String reason) {
         process.node().cluster().observer().replicaStopped(process.node(), group, reason);
     }
