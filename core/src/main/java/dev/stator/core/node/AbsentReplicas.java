@@ -28,7 +28,7 @@ final class AbsentReplicas {
     boolean takeOver(HostedReplica replica, boolean groupStays) {
         Optional<LogEntry> end = groupStays ? replica.partition().endOfChanges() : Optional.empty();
         end.ifPresent(entry -> port.keepInLog(replica.id(), entry));
-        return replica.hasLogged() || end.isPresent();
+        return replica.storage().hasLogged() || end.isPresent();
     }
 
     /**

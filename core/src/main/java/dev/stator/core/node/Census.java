@@ -24,6 +24,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -255,14 +256,15 @@ final class Census {
     }
 
     /** Lets time pass: reads a page if one is due. */
-    void onTick(NavigableMap<GroupId, ? extends Subject> subjects, long nowNanos) {
+    <R> void onTick(
+            NavigableMap<GroupId, R> replicas, Function<R, Subject> subjectOf, long nowNanos) {
         Walk current = walk;
         if (nowNanos - nextPageNanos < 0 || (current != null && current.reading)) {
             return;
         }
         nextPageNanos = nowNanos + PAGE_EVERY_NANOS;
         if (current == null || current.isOver()) {
-            current = next(subjects);
+            current = next(replicas, subjectOf);
             walk = current;
         }
         if (current != null) {
@@ -270,11 +272,13 @@ final class Census {
         }
     }
 
-    private @Nullable Walk next(NavigableMap<GroupId, ? extends Subject> subjects) {
+    private <R> @Nullable Walk next(
+            NavigableMap<GroupId, R> replicas, Function<R, Subject> subjectOf) {
         GroupId from = lastWalked;
         int left = SEARCHED_MAX;
-        for (var part : List.of(subjects.tailMap(from, false), subjects.headMap(from, true))) {
-            for (Subject subject : part.values()) {
+        for (var part : List.of(replicas.tailMap(from, false), replicas.headMap(from, true))) {
+            for (R replica : part.values()) {
+                Subject subject = subjectOf.apply(replica);
                 if (left-- == 0) {
                     return null;
                 }

@@ -80,7 +80,10 @@ final class IncomingSnapshot {
                                 || (offer.snapshotId() == present.id && present.begun > 0));
         if (!shard.tenants().isFree(replica)) {
             send(from, new SnapshotMessage.SnapshotRefused(replica.id(), offer.snapshotId()));
-        } else if (!isLate && !completing && !lacksRoom() && replica.isHelpedBy(offer.lsn())) {
+        } else if (!isLate
+                && !completing
+                && !lacksRoom()
+                && replica.storage().isHelpedBy(offer.lsn())) {
             transfer = new Transfer(from, offer.snapshotId(), shard.nowNanos());
             send(from, new SnapshotWanted(replica.id(), offer.snapshotId(), cursor()));
         }
@@ -91,7 +94,7 @@ final class IncomingSnapshot {
         Transfer of = transfer;
         if (of == null || !of.sender.equals(from) || of.id != chunk.snapshotId()) {
             boolean needsNoOffer = chunk.span().isEmpty() && chunk.index() == 0;
-            if (!needsNoOffer || completing || !replica.isHelpedBy(chunk.lsn())) {
+            if (!needsNoOffer || completing || !replica.storage().isHelpedBy(chunk.lsn())) {
                 return;
             }
             of = new Transfer(from, chunk.snapshotId(), shard.nowNanos());
@@ -170,12 +173,12 @@ final class IncomingSnapshot {
     private @Nullable SnapshotWriter writerFor(SnapshotChunk chunk) {
         SnapshotCursor from = chunk.span().map(Span::from).orElse(SnapshotCursor.START);
         if (chunk.index() == 0 && from.isStart()) {
-            if (!replica.isHelpedBy(chunk.lsn())) {
+            if (!replica.storage().isHelpedBy(chunk.lsn())) {
                 return null;
             }
             endWriter();
             stored = SnapshotCursor.START;
-            replica.loseItems();
+            replica.storage().loseItems();
         } else if (!from.equals(cursor())) {
             return null;
         }
@@ -191,7 +194,7 @@ final class IncomingSnapshot {
         shard.snapshots().receiver().took(replica.id(), StoreWrite.sizeBytes(chunk.writes()));
         if (chunk.last()) {
             shard.snapshots().receiver().forget(replica.id());
-            if (!replica.install(chunk.lsn(), chunk.state())) {
+            if (!replica.storage().install(chunk.lsn(), chunk.state())) {
                 return;
             }
         }

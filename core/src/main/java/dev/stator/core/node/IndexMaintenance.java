@@ -254,7 +254,7 @@ final class IndexMaintenance implements FeedHost {
                                                         take.callId(),
                                                         take.group(),
                                                         take.source(),
-                                                        replica.leader())));
+                                                        replica.storage().leader())));
     }
 
     /** A member that has not come so far says nothing: it may have the entries soon. */
@@ -281,7 +281,7 @@ final class IndexMaintenance implements FeedHost {
                                                 list.callId(),
                                                 list.group(),
                                                 list.source(),
-                                                replica.leader()));
+                                                replica.storage().leader()));
         if (replica.isUsable()) {
             EntryListing.list(replica.partition(), list, answer);
         } else {
@@ -359,7 +359,7 @@ final class IndexMaintenance implements FeedHost {
 
     @Override
     public void hastenStore() {
-        replica.hastenStore(Urgency.SOON);
+        replica.storage().hastenStore(Urgency.SOON);
     }
 
     @Override
@@ -375,12 +375,12 @@ final class IndexMaintenance implements FeedHost {
 
     @Override
     public void scan(StoreRange range, Collector collector, ScanEnd end) {
-        replica.scan(range.from(), range.to(), true, collector, end);
+        replica.storage().scan(range.from(), range.to(), true, collector, end);
     }
 
     @Override
     public void corrupt(byte[] key, String detail) {
-        replica.corrupt(key, detail);
+        replica.storage().corrupt(key, detail);
     }
 
     @Override

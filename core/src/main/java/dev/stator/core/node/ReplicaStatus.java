@@ -59,6 +59,6 @@ public record ReplicaStatus(
                 replica.partition().expiredItems(),
                 group.missingEntries(),
                 replica.descriptor(),
-                replica.heat());
+                replica.storage().heat());
     }
 }

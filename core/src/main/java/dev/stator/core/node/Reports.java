@@ -88,7 +88,7 @@ final class Reports {
 
     /** What was counted of the replica is of more than it has. */
     void wasSplit(HostedReplica replica) {
-        replica.coolDown();
+        replica.storage().coolDown();
         findings.remove(replica.id());
         census.forget(replica.id());
         routes.tellAgain(replica.id());
@@ -104,7 +104,7 @@ final class Reports {
     }
 
     void onTick(NavigableMap<GroupId, HostedReplica> replicas, long nowNanos) {
-        census.onTick(replicas, nowNanos);
+        census.onTick(replicas, HostedReplica::storage, nowNanos);
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + REPORT_NANOS;
             PushRoutes slice = routes.nextRoutes();

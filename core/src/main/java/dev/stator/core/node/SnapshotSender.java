@@ -29,7 +29,7 @@ final class SnapshotSender {
     /** The follower lacks items, or what the log no longer holds. */
     void offer(HostedReplica replica, NodeId follower) {
         Target target = new Target(replica.id(), follower);
-        if (replica.appliedLsn() >= replica.group().snapshotNotBelow(follower)
+        if (replica.storage().appliedLsn() >= replica.group().snapshotNotBelow(follower)
                 && !shard.splits().holdsSnapshotBack(replica)
                 && !transfers.containsKey(target)
                 && transfers.size() < TRANSFERS_MAX

@@ -117,7 +117,7 @@ final class SnapshotSource {
         if (!canGoOn()) {
             return;
         }
-        while (countedLsn < replica.appliedLsn()) {
+        while (countedLsn < replica.storage().appliedLsn()) {
             grownBytes += replica.group().entry(++countedLsn).sizeBytes();
         }
         if (grownBytes >= (long) CHUNKS_PER_VIEW * chunkBytes) {
@@ -208,7 +208,7 @@ final class SnapshotSource {
         }
 
         private void onDamage(String detail) {
-            replica.damaged(detail);
+            replica.storage().damaged(detail);
             if (isStillWanted()) {
                 damaged.run();
             }

@@ -66,7 +66,7 @@ final class SnapshotTransfer {
     }
 
     private void offer() {
-        send(new SnapshotOffer(replica.id(), id, replica.appliedLsn()));
+        send(new SnapshotOffer(replica.id(), id, replica.storage().appliedLsn()));
     }
 
     void onMessage(SnapshotMessage message) {

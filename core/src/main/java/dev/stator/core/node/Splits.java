@@ -82,7 +82,7 @@ final class Splits {
             LogEntry entry = entries.element();
             Optional<Command.SplitOff> split = splitIn(entry);
             if (split.isEmpty()) {
-                parent.apply(entry, UnaryOperator.identity());
+                parent.storage().apply(entry, UnaryOperator.identity());
             } else if (!split(parent, entry, split.get())) {
                 return;
             }
@@ -120,15 +120,17 @@ final class Splits {
         if (child == null) {
             List<RangeDelete> gone =
                     StoreKey.sharedOf(descriptor).stream().map(RangeDelete::new).toList();
-            parent.apply(entry, batch -> batch.withoutChild(gone));
+            parent.storage().apply(entry, batch -> batch.withoutChild(gone));
         } else if (shard.tenants().mayGetRows(child.id())) {
-            Invariants.check(!child.hasItems(), "a child has items while its parent has them");
-            parent.apply(
-                    entry,
-                    batch -> {
-                        filling.put(child, batch.child().orElseThrow());
-                        return batch;
-                    });
+            Invariants.check(
+                    !child.storage().hasItems(), "a child has items while its parent has them");
+            parent.storage()
+                    .apply(
+                            entry,
+                            batch -> {
+                                filling.put(child, batch.child().orElseThrow());
+                                return batch;
+                            });
         } else {
             return false;
         }
@@ -149,7 +151,7 @@ final class Splits {
             return false;
         }
         filling.remove(child);
-        return child.install(lsn, first.state());
+        return child.storage().install(lsn, first.state());
     }
 
     /**

@@ -90,7 +90,7 @@ public final class StorageShard {
 
     private final AwakeReplicas awake = new AwakeReplicas();
     private final AbsentReplicas absent;
-    private final SequencedSet<HostedReplica> defective = new LinkedHashSet<>();
+    private final SequencedSet<ReplicaStorage> defective = new LinkedHashSet<>();
     private final Map<HostedReplica, ReplicaRecord.Left> removed = new LinkedHashMap<>();
 
     private final List<HostedReplica> unflushed = new ArrayList<>();
@@ -396,11 +396,11 @@ public final class StorageShard {
         } else if (from.role() == Address.Role.ADMIN
                 && from.node().equals(setup.self())
                 && replica.leads()
-                && !call.isOfTerm(replica.ballotRound())) {
+                && !call.isOfTerm(replica.storage().ballotRound())) {
             // Since that term another auto-admin may have said that what it writes has ended.
             answer(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
         } else {
-            replica.onCall(from, call);
+            replica.storage().onCall(from, call);
         }
     }
 
@@ -491,7 +491,7 @@ public final class StorageShard {
                     awake.tickNow(replica, now);
                 }
             } else {
-                replica.onApplied(lsn);
+                replica.storage().onApplied(lsn);
                 handOver.onApplied(replica);
             }
         }
@@ -518,7 +518,7 @@ public final class StorageShard {
         nowNanos = now;
         storeLostAtStart = !started;
         snapshots.onStoreLost();
-        replicas.values().forEach(HostedReplica::storeLost);
+        replicas.values().forEach(replica -> replica.storage().storeLost());
     }
 
     /** The WAL wants the group's records in its present segment, so that an old one can go. */
@@ -584,7 +584,7 @@ public final class StorageShard {
     /** Writes and sends what has come together since the last call. */
     public void flush(long now) {
         nowNanos = now;
-        defective.forEach(HostedReplica::settleDefect);
+        defective.forEach(ReplicaStorage::settleDefect);
         defective.clear();
         removed.forEach((replica, left) -> {
             replica.stop(); // It promises nothing any more.
@@ -672,8 +672,8 @@ public final class StorageShard {
     }
 
     /** The replica is to act on its defect once the present event is done. */
-    void onDefect(HostedReplica replica) {
-        defective.add(replica);
+    void onDefect(ReplicaStorage storage) {
+        defective.add(storage);
     }
 
     void flushLater(HostedReplica replica) {

@@ -106,7 +106,7 @@ final class Tenants {
     }
 
     private boolean holdsKeys(HostedReplica replica) {
-        return replica.hasItems() || shard.splits().fills(replica);
+        return replica.storage().hasItems() || shard.splits().fills(replica);
     }
 
     /** Whether a replica may take a snapshot of the partition in this state. */

@@ -133,7 +133,7 @@ class CensusTest {
 
     private void tick() {
         now += Census.PAGE_EVERY_NANOS;
-        census.onTick(groups, now);
+        census.onTick(groups, each -> each, now);
     }
 
     private void endScans() {
@@ -172,13 +172,13 @@ class CensusTest {
         Group group = group(7);
         put(1, item(1, 10));
         tick();
-        census.onTick(groups, now);
-        census.onTick(groups, now + Census.PAGE_EVERY_NANOS);
+        census.onTick(groups, each -> each, now);
+        census.onTick(groups, each -> each, now + Census.PAGE_EVERY_NANOS);
         assertThat(pages.scans).as("the first page is still being read").isEqualTo(1);
         endScans();
         group.appliedLsn++;
-        census.onTick(groups, now + 2 * Census.PAGE_EVERY_NANOS);
-        census.onTick(groups, now + 3 * Census.PAGE_EVERY_NANOS - 1);
+        census.onTick(groups, each -> each, now + 2 * Census.PAGE_EVERY_NANOS);
+        census.onTick(groups, each -> each, now + 3 * Census.PAGE_EVERY_NANOS - 1);
         assertThat(pages.scans).isEqualTo(2);
     }
 

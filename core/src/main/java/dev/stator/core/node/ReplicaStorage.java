@@ -1,0 +1,506 @@
+package dev.stator.core.node;
+
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.partition.ChangeReading;
+import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.routing.Caller;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.ReplicationGroup;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The items of a replica: joins its partition, which evaluates requests into commands and applies
+ * them, with the node's store. That of a log replica is void.
+ */
+final class ReplicaStorage implements PartitionHost, Census.Subject {
+    private final StorageShard shard;
+    private final HostedReplica replica;
+
+    /** With the range that the partition began with. */
+    private final ReplicaDescriptor descriptor;
+
+    private final ReplicationGroup group;
+    private final Freshness freshness = new Freshness();
+    private Partition partition;
+
+    /** The store lacks the replica's content, until a snapshot is whole. */
+    private boolean isVoid;
+
+    private Heat heat;
+
+    /** Whether the change log was given entries of the group in this run of the node. */
+    private boolean hasLogged;
+
+    /** What was found in the midst of the present event; until it is settled no entry is taken. */
+    private @Nullable Defect defect;
+
+    /** Who waits for an answer, and under what identifier. */
+    private record RemoteCaller(Address address, long callId) implements Caller {}
+
+    /**
+     * @param replica which has its descriptor and its group already
+     */
+    ReplicaStorage(StorageShard shard, HostedReplica replica, StorePosition position) {
+        this.shard = shard;
+        this.replica = replica;
+        this.descriptor = replica.descriptor();
+        this.group = replica.group();
+        this.heat = new Heat(descriptor, shard.nowNanos());
+        boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
+        Partition found = isWhole ? partitionAt(position) : null;
+        this.partition =
+                found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
+        this.isVoid = found == null;
+    }
+
+    /** Null where the store's record of the position cannot be read. */
+    private @Nullable Partition partitionAt(StorePosition position) {
+        try {
+            return new Partition(
+                    descriptor,
+                    this,
+                    shard.itemCache(id()),
+                    position.appliedLsn(),
+                    position.state());
+        } catch (MalformedEncodingException e) {
+            return null;
+        }
+    }
+
+    /** Tells the group what the store holds. */
+    void start(StorePosition position) {
+        if (!isVoid) {
+            PartitionState state = PartitionState.decode(position.state());
+            holds(position.appliedLsn(), state.appliedBallot());
+            group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
+        } else {
+            if (position.appliedLsn() == 0 && !position.isVoid()) {
+                markVoid(); // What cannot be read here stays: another version may read it.
+            }
+            group.loseStore();
+        }
+    }
+
+    private Configuration configuration(PartitionState state) {
+        return state.configuration().orElse(Configuration.first(descriptor.members()));
+    }
+
+    /** The store holds all up to this entry. */
+    private void holds(long lsn, Ballot ballot) {
+        freshness.committed(lsn, ballot);
+        freshness.applied(lsn);
+    }
+
+    boolean hasLogged() {
+        return hasLogged;
+    }
+
+    boolean hasItems() {
+        return !isVoid;
+    }
+
+    SplitMessage.Verdict heat() {
+        return heat.verdict(shard.port().splitLimits(), shard.nowNanos());
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    /** There are no items until a snapshot is installed. */
+    void startVoid() {
+        isVoid = true;
+    }
+
+    // ---- Calls and entries
+
+    void onCall(Address from, Message.PartitionCall call) {
+        shard.snapshots().pace().onTraffic(shard.nowNanos());
+        boolean waits =
+                call.request() instanceof PartitionRequest.Range
+                        && shard.port()
+                                .awaitIndex(
+                                        new TableId(descriptor.tableId()),
+                                        () -> handle(from, call));
+        if (!waits) {
+            handle(from, call);
+        }
+    }
+
+    private void handle(Address from, Message.PartitionCall call) {
+        if (!replica.isUsable()) {
+            replica.send(
+                    from,
+                    new Message.PartitionAnswer(call.callId(), new PartitionResponse.NotHere()));
+        } else {
+            partition.handle(new RemoteCaller(from, call.callId()), call.request());
+        }
+    }
+
+    /**
+     * @param fitted makes of the entry's batch what this node's store is to take
+     */
+    void apply(LogEntry entry, UnaryOperator<StoreBatch> fitted) {
+        if (replica.stopped() || defect != null || isVoid) {
+            return; // What follows an entry that was not applied cannot be applied either.
+        }
+        StoreBatch effects;
+        try {
+            effects = partition.apply(entry);
+        } catch (RuntimeException e) { // Every replica meets the same entry, also after a restart.
+            shard.port().applyFailed(id(), e);
+            note(new Defect("entry " + entry + " cannot be applied: " + e.getMessage(), false));
+            return;
+        }
+        StoreBatch batch = fitted.apply(effects);
+        freshness.committed(entry.lsn(), entry.ballot());
+        shard.port().applyToStore(batch);
+        hasLogged |= batch.logged().isPresent();
+        shard.snapshots().pace().onCommitted(id(), entry.lsn(), shard.nowNanos());
+        Urgency urgency = partition.urgency();
+        if (urgency != null) {
+            hastenStore(urgency);
+        }
+    }
+
+    void onApplied(long lsn) {
+        if (!isVoid) {
+            partition.applied(lsn);
+            freshness.applied(lsn);
+            replica.indexes().advance();
+        }
+    }
+
+    /** The leader that is followed has said what is committed. */
+    void leaderSaid(GroupMessage.Accept accept) {
+        long now = shard.nowNanos();
+        freshness.leaderSaid(accept.ballot(), accept.committedLsn(), group.hearsLeader(now), now);
+    }
+
+    /**
+     * @return for how long no more items expire
+     */
+    long expireItems() {
+        return isVoid ? Long.MAX_VALUE : partition.expireItems(shard.nowNanos());
+    }
+
+    // ---- Snapshots and damage
+
+    /**
+     * Whether a snapshot is wanted: not a late one that this replica has got past, nor one that
+     * ends below what the log has cut, since the entries in between would be missing.
+     */
+    boolean isHelpedBy(long snapshotLsn) {
+        return !group.leads()
+                && snapshotLsn >= group.baseLsn()
+                && (isVoid || snapshotLsn > group.committedLsn());
+    }
+
+    /**
+     * A snapshot is whole and on disk.
+     *
+     * @return false where it is of no use any more
+     */
+    boolean install(long lsn, byte[] encodedState) {
+        if (!group.isMadeWholeBy(lsn)) {
+            markVoid();
+            return false;
+        }
+        isVoid = false;
+        partition = new Partition(descriptor, this, shard.itemCache(id()), lsn, encodedState);
+        PartitionState state = PartitionState.decode(encodedState);
+        holds(lsn, state.appliedBallot());
+        group.onSnapshotInstalled(lsn, state.appliedBallot(), configuration(state));
+        shard.joined(replica);
+        shard.wake(replica);
+        return true;
+    }
+
+    /** Acts on what was found in the event that is done now. */
+    void settleDefect() {
+        Defect found = defect;
+        defect = null;
+        if (found == null || replica.stopped()) {
+            return;
+        }
+        if (found.inStore()) {
+            giveContentUp();
+            shard.port().flushStore(() -> {});
+        } else {
+            replica.stop();
+        }
+        shard.port().replicaStopped(descriptor.group(), found.reason());
+    }
+
+    /**
+     * Gives the store's content up, there too, so that it is not taken for whole after a restart.
+     * The leader is told, and sends a snapshot; the log goes on promising.
+     */
+    void giveContentUp() {
+        group.resign(shard.nowNanos());
+        shard.snapshots().receiver().forget(id());
+        markVoid();
+        loseItems();
+        shard.wake(replica);
+    }
+
+    /** The change log outlasts the items: it is told up to where it has everything. */
+    void loseItems() {
+        isVoid = true;
+        shard.splits().forget(replica);
+        partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
+        partition.close();
+        group.loseStore();
+    }
+
+    private void markVoid() {
+        shard.port().applyToStore(StorePosition.voiding(id()));
+    }
+
+    /** The node's whole store is lost, whatever this replica had there. */
+    void storeLost() {
+        if (!replica.stopped()) {
+            giveContentUp();
+        }
+    }
+
+    // ---- PartitionHost
+
+    @Override
+    public OptionalLong propose(byte[] command) {
+        boolean hasRoom = !CommandCodec.needsRoom(command) || !diskIsFull();
+        if (!hasRoom
+                || !shard.intake().takesProposals()
+                || !shard.logs().takes(replica, command.length)) {
+            return OptionalLong.empty();
+        }
+        OptionalLong lsn = group.propose(command);
+        if (lsn.isPresent()) {
+            shard.snapshots().pace().onProposed(id(), lsn.getAsLong(), shard.nowNanos());
+            replica.flushLater();
+        }
+        return lsn;
+    }
+
+    @Override
+    public void accessed(PlacementKey key, boolean writes) {
+        SplitLimits limits = shard.port().splitLimits();
+        if (heat.isWindowOver(limits, shard.nowNanos())) {
+            shard.reports().found(heat.endWindow(limits, shard.nowNanos()));
+        }
+        heat.count(key, writes);
+    }
+
+    /** What was asked of the whole says nothing of the part. */
+    void coolDown() {
+        heat = new Heat(descriptor, shard.nowNanos());
+    }
+
+    /** Tables can be deleted all the same, which makes room. */
+    private boolean diskIsFull() {
+        return shard.port().diskIsFull() && !id().equals(GroupId.SYSTEM);
+    }
+
+    @Override
+    public PartitionResponse notProposed() {
+        return diskIsFull() ? PartitionHost.DISK_FULL : PartitionHost.super.notProposed();
+    }
+
+    @Override
+    public void hastenStore(Urgency urgency) {
+        shard.port().hastenStore(urgency);
+    }
+
+    @Override
+    public boolean holdsLease() {
+        return group.holdsLease(shard.nowNanos());
+    }
+
+    @Override
+    public boolean servesEventually() {
+        long now = shard.nowNanos();
+        boolean upToDate =
+                group.leads()
+                        ? partition.serves()
+                        : group.exchangesWithLeader(now)
+                                && freshness.hasAllOf(group.leaderBallot());
+        if (upToDate) {
+            freshness.renew(now);
+        }
+        return freshness.within(shard.timing().eventualReadNanos(), now);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        Ballot ballot = group.leaderBallot();
+        return ballot.equals(Ballot.NONE) ? Optional.empty() : Optional.of(ballot.owner());
+    }
+
+    @Override
+    public void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged) {
+        shard.port()
+                .readStore(
+                        key,
+                        then,
+                        detail -> {
+                            damaged(detail);
+                            damaged.run();
+                        });
+    }
+
+    @Override
+    public void scan(
+            byte[] from, byte @Nullable [] to, boolean forward, Collector collector, ScanEnd end) {
+        shard.port()
+                .scanStore(
+                        new ShardPort.StoreScan(
+                                new StoreRange(from, Objects.requireNonNull(to)),
+                                forward,
+                                collector),
+                        () -> {
+                            shard.wake(replica); // A new leader may know its indexes only now.
+                            end.done();
+                        },
+                        detail -> {
+                            damaged(detail);
+                            end.damaged();
+                        });
+    }
+
+    @Override
+    public long forgottenLsn() {
+        return group.baseLsn();
+    }
+
+    @Override
+    public LogEntry remembered(long lsn) {
+        return group.entry(lsn);
+    }
+
+    @Override
+    public void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
+        shard.port()
+                .readLog(
+                        descriptor.group(),
+                        afterLsn,
+                        toLsn,
+                        new ChangeCollector(page),
+                        complete -> then.accept(complete == ShardPort.NOT_IN_LOG ? 0 : complete));
+    }
+
+    @Override
+    public long collectionBytesMax() {
+        return shard.collectionBytesMax();
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return shard.port().wallClockMillis();
+    }
+
+    @Override
+    public void answer(Caller caller, PartitionResponse response) {
+        if (caller instanceof OwnCaller own) {
+            own.answered(response);
+            return;
+        }
+        if (!(caller instanceof RemoteCaller(Address address, long callId))) {
+            throw new IllegalArgumentException("not a caller of this replica");
+        }
+        if (response instanceof PartitionResponse.Written
+                || response instanceof PartitionResponse.Finished) {
+            replica.indexes().tellProgress();
+        }
+        replica.send(address, new Message.PartitionAnswer(callId, response));
+    }
+
+    @Override
+    public void corrupt(byte[] key, String detail) {
+        damaged(detail);
+    }
+
+    @Override
+    public void evaluationFailed(Throwable cause) {
+        shard.port().evaluationFailed(descriptor.group(), cause);
+    }
+
+    /**
+     * Gives up the store's content once the present event is done: the one who found the damage is
+     * in the middle of something. Nothing new where it is given up already.
+     */
+    @Override
+    public void damaged(String detail) {
+        if (!isVoid) {
+            note(new Defect("damaged content in the store: " + detail, true));
+        }
+    }
+
+    private void note(Defect found) {
+        if (defect == null) {
+            defect = found;
+            shard.onDefect(this);
+        }
+    }
+
+    // ---- Census.Subject
+
+    @Override
+    public GroupId id() {
+        return descriptor.group();
+    }
+
+    @Override
+    public boolean countable() {
+        return replica.isUsable()
+                && partition.serves()
+                && !descriptor.group().equals(GroupId.SYSTEM);
+    }
+
+    @Override
+    public long ballotRound() {
+        return group.leaderBallot().round();
+    }
+
+    @Override
+    public long appliedLsn() {
+        return partition.appliedLsn();
+    }
+
+    @Override
+    public StoreRange items() {
+        return StoreKey.itemsOf(descriptor.tableId(), partition.descriptor().range());
+    }
+
+    @Override
+    public SequencedMap<String, StoreRange> localIndexes() {
+        return StoreKey.localIndexesOf(partition.descriptor());
+    }
+}
