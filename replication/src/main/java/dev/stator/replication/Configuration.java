@@ -124,7 +124,11 @@ public record Configuration(
             voters += member.votes() ? 1 : 0;
             counted += member.votes() && nodes.contains(member.node()) ? 1 : 0;
         }
-        return counted >= voters / 2 + 1;
+        return counted >= majorityOf(voters);
+    }
+
+    static int majorityOf(int voters) {
+        return voters / 2 + 1;
     }
 
     private static @Nullable Member find(List<Member> members, NodeId node) {

@@ -30,7 +30,7 @@ final class Electorate {
         }
 
         int majority() {
-            return (others.length + (hasSelf ? 1 : 0)) / 2 + 1;
+            return Configuration.majorityOf(others.length + (hasSelf ? 1 : 0));
         }
 
         long agreedLsn(long selfLsn) {
