@@ -97,10 +97,10 @@ final class Relocation {
     /** To be called with every tick, once all tables are known. */
     void advance() {
         NodeList nodes = tenure.records().nodes();
+        boolean hasLevel = tenure.records().level() >= FeatureLevel.MEMBERS_CHANGE;
         boolean mayMove = // The last ones to move may have left no node to spare.
-                (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0)
-                        && tenure.records().level() >= FeatureLevel.MEMBERS_CHANGE;
-        if (mayMove && presence.watch()) {
+                hasLevel && (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0);
+        if (hasLevel && presence.watch()) {
             lookAtNanos = tenure.nowNanos();
         }
         if (tenure.records().isInDoubt()) {
@@ -117,7 +117,10 @@ final class Relocation {
                     .removeIf(move ->
                             isDone(move.getKey(), move.getValue())
                                     || (!mayMove && lacksMember(move.getValue())));
-            if (mayMove && !isCalm) {
+            unreplaced.removeIf(node -> !presence.isAbsent(node));
+            if (!mayMove) {
+                nodes.nodes().forEach(node -> noteUnreplaced(node.node()));
+            } else if (!isCalm) {
                 look();
                 calmNodesVersion = nodes.version();
                 calmUntilNanos =
@@ -187,7 +190,6 @@ final class Relocation {
 
     private void look() {
         optional.keySet().retainAll(moves.keySet());
-        unreplaced.removeIf(node -> !presence.isAbsent(node));
         copies = moves.keySet().stream().filter(this::isCopied).count();
         copiesMax =
                 Math.max(
@@ -309,7 +311,7 @@ final class Relocation {
                                                         present,
                                                         "the members stay: a node that was to be one is away, drained or full")));
         if (step.isEmpty()) {
-            noteUnreplaced(present);
+            present.stream().filter(Member::votes).map(Member::node).forEach(this::noteUnreplaced);
         }
         boolean isCopied = step.isPresent() && isCopied(step.get().members(), present);
         boolean hasRoom =
@@ -324,16 +326,12 @@ final class Relocation {
         }
     }
 
-    private void noteUnreplaced(List<Member> present) {
-        for (Member member : present) {
-            if (member.votes()
-                    && presence.isAbsent(member.node())
-                    && unreplaced.add(member.node())) {
-                tenure.journal()
-                        .note(
-                                "no node can stand in for node '%s': its groups go on with a member less"
-                                        .formatted(presence.name(member.node())));
-            }
+    private void noteUnreplaced(NodeId node) {
+        if (presence.isAbsent(node) && unreplaced.add(node)) {
+            tenure.journal()
+                    .note(
+                            "no node can stand in for node '%s': its groups go on with a member less"
+                                    .formatted(presence.name(node)));
         }
     }
 

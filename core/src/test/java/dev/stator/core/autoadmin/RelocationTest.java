@@ -316,13 +316,17 @@ class RelocationTest {
         assertThat(replacement("delta")).contains("remove it instead");
     }
 
-    @Test
-    void itIsSaidOnceThatNobodyStandsIn() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void itIsSaidOnceThatNobodyStandsIn(boolean hasGrown) {
         begin();
-        join();
+        if (hasGrown) {
+            join();
+        }
         world.crash(NODE_C);
         world.run(40_000);
         assertThat(events())
+                .containsOnlyOnce("node '%s' is away".formatted(NODE_C))
                 .containsOnlyOnce("no node can stand in for node '%s'".formatted(NODE_C));
     }
 
