@@ -90,4 +90,33 @@ class ReplacedDiskTest {
             cluster.stop();
         }
     }
+
+    /** The file of alpha lists gamma, which is gone, and not giga, which has never heard alpha. */
+    @Test
+    void aDiskIsFilledAfterAnotherHostWasReplaced() throws Exception {
+        ThreeProcesses cluster = new ThreeProcesses(directory);
+        try {
+            for (String name : ThreeProcesses.NAMES) {
+                cluster.start(name);
+            }
+            cluster.createTable(TABLE);
+            cluster.kill("alpha");
+            delete(directory.resolve("alpha"));
+            cluster.join("giga", "beta");
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            cluster.tool("admin", "drain", "gamma")
+                                    .matches("(?s).*gamma +g +drained +0 .*"));
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            cluster.tool("admin", "remove", "gamma")
+                                    .matches("(?s)(?!.*gamma).*giga.*"));
+
+            URI metrics = cluster.startWithNewDisk("alpha");
+
+            await().atMost(PATIENCE).until(() -> whole(metrics) >= 5);
+        } finally {
+            cluster.stop();
+        }
+    }
 }

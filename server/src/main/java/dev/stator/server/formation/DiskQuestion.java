@@ -7,6 +7,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.identity.RunHistory;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a member whose disk was replaced asks the others, and what they answer. Sent like a {@link
@@ -19,6 +20,7 @@ public sealed interface DiskQuestion {
     int TELL = 65;
     int STRANGER = 69;
     int ASK_FROM = 70;
+    int TELL_WITHOUT_RUN = 71;
 
     /**
      * The node of this name has an empty directory, and wants to be the member it was.
@@ -32,11 +34,11 @@ public sealed interface DiskQuestion {
      *
      * @param name of the sender
      * @param node identity of the member
-     * @param lastRun that the sender has heard of
+     * @param lastRun that the sender has heard of; earlier versions read no answer without one
      * @param lastGroup of which the sender has or had a replica
      * @param level the feature level in force
      */
-    record Tell(String name, NodeId node, RunHistory lastRun, long lastGroup, int level)
+    record Tell(String name, NodeId node, Optional<RunHistory> lastRun, long lastGroup, int level)
             implements DiskQuestion {}
 
     /**
@@ -61,11 +63,11 @@ public sealed interface DiskQuestion {
                 out.writeString(name);
             }
             case Tell tell -> {
-                out.writeByte(TELL);
+                out.writeByte(tell.lastRun().isPresent() ? TELL : TELL_WITHOUT_RUN);
                 out.writeString(tell.name());
                 out.writeFixed64(tell.node().high());
                 out.writeFixed64(tell.node().low());
-                out.writeBytes(tell.lastRun().encode());
+                tell.lastRun().ifPresent(run -> out.writeBytes(run.encode()));
                 out.writeFixed64(tell.lastGroup());
                 out.writeVarint(tell.level());
             }
@@ -76,7 +78,7 @@ public sealed interface DiskQuestion {
     /** Empty where it is something else, such as a {@link Hello}. */
     static Optional<DiskQuestion> decode(byte[] bytes) {
         int kind = bytes.length == 0 ? 0 : bytes[0];
-        if (kind != ASK && kind != TELL && kind != STRANGER && kind != ASK_FROM) {
+        if (!Set.of(ASK, TELL, STRANGER, ASK_FROM, TELL_WITHOUT_RUN).contains(kind)) {
             return Optional.empty();
         }
         BinaryReader in = new BinaryReader(bytes);
@@ -87,18 +89,20 @@ public sealed interface DiskQuestion {
                     case ASK -> new Ask(name, "");
                     case ASK_FROM -> new Ask(name, in.readString());
                     case STRANGER -> new Stranger(name);
-                    default -> readTell(name, in);
+                    default -> readTell(name, kind == TELL, in);
                 };
         in.expectEnd();
         return Optional.of(read);
     }
 
-    private static Tell readTell(String name, BinaryReader in) {
+    private static Tell readTell(String name, boolean hasRun, BinaryReader in) {
         try {
             return new Tell(
                     name,
                     new NodeId(in.readFixed64(), in.readFixed64()),
-                    RunHistory.decode(in.readBytes().toArray()),
+                    hasRun
+                            ? Optional.of(RunHistory.decode(in.readBytes().toArray()))
+                            : Optional.empty(),
                     in.readFixed64(),
                     (int) in.readVarint());
         } catch (DamagedFileException e) {

@@ -2,6 +2,7 @@ package dev.stator.server.node;
 
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.replication.NodeId;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.formation.JoinMessage;
@@ -54,7 +55,7 @@ final class ClusterJoin {
     /** Waits, without bound, until a member has answered. */
     void run(RpcServer server) throws StartException, IOException, InterruptedException {
         server.onHello(answers::offer);
-        byte[] ask = new JoinMessage.Ask(self(config, files)).encode();
+        byte[] ask = new JoinMessage.Ask(self(config, files.nodeId())).encode();
         long saidAt = System.nanoTime() - SAY_EVERY_NANOS;
         Optional<JoinMessage> answer = Optional.empty();
         while (answer.isEmpty()) {
@@ -74,9 +75,9 @@ final class ClusterJoin {
     }
 
     /** This node, as others are to know it; its rack follows where the feature level allows. */
-    static ClusterNode self(NodeConfig config, NodeFiles files) {
+    static ClusterNode self(NodeConfig config, NodeId node) {
         return new ClusterNode(
-                files.nodeId(),
+                node,
                 config.self().zone(),
                 config.name(),
                 config.self().rpc().toString(),
@@ -95,19 +96,29 @@ final class ClusterJoin {
     }
 
     private void take(JoinMessage answer) throws StartException, IOException {
-        if (answer instanceof JoinMessage.Refused(String name, String reason)) {
-            throw new StartException(
-                    new StartFailure.NotInCluster("node '%s' answers: %s".formatted(name, reason)));
+        if (answer instanceof JoinMessage.Refused refused) {
+            throw failure(refused);
         }
-        if (answer instanceof JoinMessage.Welcome(String name, var genesis, var nodes)) {
-            // The file that makes it a member comes last: a start that ends before that asks again.
-            KnownNodes.begin(files.disk(), nodes);
-            new DurableFile(files.disk(), ClusterFormation.GENESIS_FILE).replace(genesis.encode());
+        if (answer instanceof JoinMessage.Welcome welcome) {
+            enter(files, welcome);
             LOG.info(
                     "node {} has joined cluster {} by way of {}",
                     config.name(),
-                    genesis.clusterId(),
-                    name);
+                    welcome.genesis().clusterId(),
+                    welcome.name());
         }
+    }
+
+    static StartException failure(JoinMessage.Refused refused) {
+        return new StartException(
+                new StartFailure.NotInCluster(
+                        "node '%s' answers: %s".formatted(refused.name(), refused.reason())));
+    }
+
+    /** The file that makes it a member comes last: a start that ends before that asks again. */
+    static void enter(NodeFiles files, JoinMessage.Welcome welcome) throws IOException {
+        KnownNodes.begin(files.disk(), welcome.nodes());
+        new DurableFile(files.disk(), ClusterFormation.GENESIS_FILE)
+                .replace(welcome.genesis().encode());
     }
 }

@@ -1,12 +1,14 @@
 package dev.stator.server.node;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
-import dev.stator.server.config.NodeEntry;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.DiskQuestion.Tell;
 import dev.stator.server.formation.Hello;
 import dev.stator.server.formation.JoinMessage;
+import dev.stator.server.formation.JoinMessage.Welcome;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.rpc.HelloSender;
@@ -16,9 +18,9 @@ import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,6 +28,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * Makes an empty directory that of the member whose disk was lost, see {@link Replacement}. Every
  * other node has to say what it knows of the member: what one of them alone has heard may be what
  * counts. Where they belong to no cluster yet, or do not know the node, there is nothing to refill.
+ *
+ * <p>The configuration may list few of the nodes, and some that are gone. So once a node has told
+ * who the member was, the member asks to join: the control plane answers with the list of nodes.
  */
 final class DiskReplacement {
     /** The lowest feature level whose nodes know what to do with such a member. */
@@ -42,38 +48,59 @@ final class DiskReplacement {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReplacement.class);
     private static final long ASK_EVERY_MILLIS = 200;
+    private static final long LIST_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int ANSWERS_MAX = 256;
+
+    /** Of a member that no node has heard from. */
+    private static final RunHistory UNHEARD = new RunHistory(1, List.of(0L));
 
     private final NodeConfig config;
     private final HelloSender sender;
     private final BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>(ANSWERS_MAX);
     private final SortedMap<String, Tell> told = new TreeMap<>();
     private final Set<String> unformed = new TreeSet<>();
+
+    /** Nodes that have lost their disks as well, and with them what they knew. */
+    private final Set<String> emptied = new TreeSet<>();
+
+    /** By name; those of the configuration until the control plane has answered. */
+    private final SortedMap<String, List<Endpoint>> others = new TreeMap<>();
+
+    private Optional<Welcome> welcome = Optional.empty();
+    private long listAskedAtNanos = System.nanoTime() - LIST_EVERY_NANOS;
+    private int round;
     private boolean isStranger;
 
     DiskReplacement(NodeConfig config, HelloSender sender) {
         this.config = config;
         this.sender = sender;
+        config.nodes().forEach(node -> others.put(node.name(), List.of(node.rpc())));
+        others.remove(config.name());
     }
 
-    /** Waits, without bound, until all others have answered, and prepares the directory. */
-    void run(RpcServer server) throws StartException, IOException, InterruptedException {
+    /**
+     * Waits, without bound, until all others have answered, and prepares the directory.
+     *
+     * @return empty where the node was no member, or the nodes of its cluster cannot have changed
+     */
+    Optional<Welcome> run(RpcServer server)
+            throws StartException, IOException, InterruptedException {
         server.onHello(answers::offer);
         long saidAt = System.nanoTime() - SAY_EVERY_NANOS;
-        while (!missing().isEmpty() && !isNew()) {
+        while (!isAnswered()) {
+            if (isNew()) {
+                return Optional.empty();
+            }
+            List<String> missing = missing();
             if (System.nanoTime() - saidAt >= SAY_EVERY_NANOS) {
                 saidAt = System.nanoTime();
-                LOG.info("{} was empty: asking {} what it was", config.self().dataDir(), missing());
+                LOG.info(
+                        "{} was empty: asking {} what it was",
+                        config.self().dataDir(),
+                        missing.isEmpty() ? "the control plane" : missing);
             }
-            for (NodeEntry other : config.nodes()) {
-                if (missing().contains(other.name())) {
-                    sender.send(
-                            other.name(),
-                            other.rpc().resolve(),
-                            new DiskQuestion.Ask(config.name(), ownAddress()).encode());
-                }
-            }
+            ask(missing);
             long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ASK_EVERY_MILLIS);
             for (long left = until - System.nanoTime();
                     left > 0;
@@ -81,9 +108,49 @@ final class DiskReplacement {
                 take(answers.poll(left, TimeUnit.NANOSECONDS));
             }
         }
-        if (missing().isEmpty()) {
-            prepare(List.copyOf(told.values()));
+        prepare(List.copyOf(told.values()));
+        return welcome;
+    }
+
+    /** Those who have answered are asked again in turn: a node that is missing may be removed. */
+    private void ask(List<String> missing) {
+        round++;
+        byte[] question = new DiskQuestion.Ask(config.name(), ownAddress()).encode();
+        missing.forEach(name -> send(name, question));
+        if (!told.isEmpty()) {
+            send(List.copyOf(told.keySet()).get(Math.floorMod(round, told.size())), question);
         }
+    }
+
+    /** Only right after a node has known the member: one that was removed would join again. */
+    private void askForList(Tell tell) {
+        if (tell.level() >= FeatureLevel.NODES_JOIN
+                && System.nanoTime() - listAskedAtNanos >= LIST_EVERY_NANOS) {
+            listAskedAtNanos = System.nanoTime();
+            String rack = tell.level() >= FeatureLevel.PLACEMENT ? config.self().rack() : "";
+            send(
+                    tell.name(),
+                    new JoinMessage.Ask(ClusterJoin.self(config, tell.node()).inRack(rack))
+                            .encode());
+        }
+    }
+
+    private void send(String name, byte[] question) {
+        List<Endpoint> addresses = others.getOrDefault(name, List.of());
+        if (!addresses.isEmpty()) {
+            sender.send(
+                    name,
+                    addresses.get(ThreadLocalRandom.current().nextInt(addresses.size())).resolve(),
+                    question);
+        }
+    }
+
+    private boolean isAnswered() {
+        boolean knowsNodes =
+                welcome.isPresent()
+                        || told.values().stream()
+                                .allMatch(tell -> tell.level() < FeatureLevel.NODES_JOIN);
+        return knowsNodes && !told.isEmpty() && missing().isEmpty();
     }
 
     /** Whether the node was no member of a cluster. */
@@ -99,28 +166,32 @@ final class DiskReplacement {
     }
 
     private List<String> missing() {
-        List<String> names = new ArrayList<>();
-        for (NodeEntry other : config.nodes()) {
-            if (!other.name().equals(config.name()) && !told.containsKey(other.name())) {
-                names.add(other.name());
-            }
-        }
-        return names;
+        return others.keySet().stream()
+                .filter(name -> !told.containsKey(name))
+                .filter(name -> welcome.isEmpty() || !emptied.contains(name))
+                .toList();
     }
 
-    private void take(byte @Nullable [] answer) {
+    private void take(byte @Nullable [] answer) throws StartException {
         if (answer == null) {
             return;
         }
         try {
             DiskQuestion question = DiskQuestion.decode(answer).orElse(null);
-            if (question instanceof Tell tell && missing().contains(tell.name())) {
+            JoinMessage joining = JoinMessage.decode(answer).orElse(null);
+            if (question instanceof Tell tell && others.containsKey(tell.name())) {
                 told.put(tell.name(), tell);
+                askForList(tell);
             } else if (question instanceof DiskQuestion.Ask(String name, var _)) {
-                unformed.add(name); // Its directory is empty, too.
+                unformed.add(name);
+                emptied.add(name);
             } else if (question instanceof DiskQuestion.Stranger) {
                 isStranger = true;
-            } else if (question == null && JoinMessage.decode(answer).isEmpty()) {
+            } else if (joining instanceof Welcome listed) {
+                know(listed);
+            } else if (joining instanceof JoinMessage.Refused refused) {
+                throw ClusterJoin.failure(refused);
+            } else if (question == null && joining == null) {
                 Hello hello = Hello.decode(answer);
                 if (hello.genesis().isEmpty()) {
                     unformed.add(hello.name());
@@ -128,6 +199,16 @@ final class DiskReplacement {
             }
         } catch (MalformedEncodingException e) {
             LOG.warn("an answer that cannot be read: {}", e.getMessage());
+        }
+    }
+
+    private void know(Welcome listed) {
+        if (welcome.isEmpty() || listed.nodes().version() > welcome.get().nodes().version()) {
+            welcome = Optional.of(listed);
+            NodeAddresses addresses = new NodeAddresses(config);
+            others.clear();
+            listed.nodes().nodes().forEach(node -> others.put(node.name(), addresses.of(node)));
+            others.remove(config.name());
         }
     }
 
@@ -149,9 +230,9 @@ final class DiskReplacement {
         }
         RunHistory lastRun =
                 all.stream()
-                        .map(Tell::lastRun)
+                        .flatMap(tell -> tell.lastRun().stream())
                         .max(Comparator.comparingLong(RunHistory::incarnation))
-                        .orElseThrow();
+                        .orElse(UNHEARD);
         long lastGroup = all.stream().mapToLong(Tell::lastGroup).max().orElseThrow();
         try (Disk disk = FileDisk.open(config.self().dataDir())) {
             UUID node = new UUID(first.node().high(), first.node().low());

@@ -63,14 +63,13 @@ final class Newcomers implements ClusterFormation.Reception {
         OptionalLong lastGroup = runtime.lastGroupNow();
         return lastGroup.isEmpty()
                 ? Optional.empty()
-                : runtime.lastRunOf(member)
-                        .map(lastRun ->
-                                new DiskQuestion.Tell(
-                                        name,
-                                        member,
-                                        lastRun,
-                                        lastGroup.getAsLong(),
-                                        runtime.featureLevel()));
+                : Optional.of(
+                        new DiskQuestion.Tell(
+                                name,
+                                member,
+                                runtime.lastRunOf(member),
+                                lastGroup.getAsLong(),
+                                runtime.featureLevel()));
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.formation.JoinMessage;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.metrics.MetricsEndpoint;
@@ -157,7 +158,7 @@ final class NodeProcess implements RunningServer {
         rpc.hasShards(shards);
         rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
         runtime.start();
-        ClusterNode place = ClusterJoin.self(config, files).inRack(config.self().rack());
+        ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
         parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
         ClientListener server =
                 ClientListener.start(
@@ -238,21 +239,26 @@ final class NodeProcess implements RunningServer {
         if (hostsReplicas) {
             RocksPartitionStore.loadNativeLibrary();
         }
-        if (config.whenEmpty().mayBeRefilled() && NodeFiles.isVacant(config.self().dataDir())) {
-            fillReplacedDisk();
-        }
+        Optional<JoinMessage.Welcome> welcome =
+                config.whenEmpty().mayBeRefilled() && NodeFiles.isVacant(config.self().dataDir())
+                        ? fillReplacedDisk()
+                        : Optional.empty();
         NodeFiles files = NodeFiles.open(config.self().dataDir(), hostsReplicas);
         parts.push(files);
+        if (welcome.isPresent()) {
+            ClusterJoin.enter(files, welcome.get());
+        }
         security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
         return files;
     }
 
-    private void fillReplacedDisk() throws StartException, IOException, InterruptedException {
+    private Optional<JoinMessage.Welcome> fillReplacedDisk()
+            throws StartException, IOException, InterruptedException {
         FileDisk.createDirectories(config.self().dataDir());
         MultiThreadIoEventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(RPC_LOOPS, NioIoHandler.newFactory());
         try (RpcServer rpc = listenForNodes(group)) {
-            new DiskReplacement(config, new HelloSender(group, security.tls())).run(rpc);
+            return new DiskReplacement(config, new HelloSender(group, security.tls())).run(rpc);
         } finally {
             group.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
                     .syncUninterruptibly();

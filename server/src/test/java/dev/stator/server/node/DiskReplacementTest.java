@@ -3,12 +3,19 @@ package dev.stator.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.DiskQuestion.Tell;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.formation.JoinMessage;
+import dev.stator.server.formation.JoinMessage.Welcome;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.rpc.HelloSender;
 import dev.stator.server.rpc.RpcServer;
@@ -22,7 +29,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +42,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class DiskReplacementTest {
     private static final NodeId LOST = new NodeId(0, 1);
-    private static final RunHistory THIRD_RUN = new RunHistory(3, List.of(13L));
+    private static final Optional<RunHistory> THIRD_RUN =
+            Optional.of(new RunHistory(3, List.of(13L)));
+    private static final Genesis GENESIS =
+            new Genesis(new UUID(0, 9), List.of(new Genesis.Founder("a", "a", LOST)), 1);
 
     private final MultiThreadIoEventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -72,13 +86,110 @@ class DiskReplacementTest {
     @Test
     void theLatestRunAndTheLastGroupThatAnyNodeKnowsCount() throws Exception {
         replace(
-                new Tell("b", LOST, new RunHistory(2, List.of(12L)), 50, 2),
+                new Tell("b", LOST, Optional.of(new RunHistory(2, List.of(12L))), 50, 2),
                 new Tell("c", LOST, THIRD_RUN, 40, 2));
 
         try (NodeFiles files = NodeFiles.open(directory)) {
             assertThat(files.nodeId()).isEqualTo(LOST);
             assertThat(files.runs().incarnation()).isEqualTo(4);
             assertThat(files.lastGroupLost()).hasValue(50);
+        }
+    }
+
+    /** A node of a cluster whose nodes can change; the control plane names those of the list. */
+    private void answer(Tell tell, RpcServer empty, Supplier<NodeList> list) throws IOException {
+        HelloSender sender = new HelloSender(group, Optional.empty());
+        listen(tell.name())
+                .onHello(question -> {
+                    boolean asksForList = JoinMessage.decode(question).isPresent();
+                    byte[] answer =
+                            asksForList
+                                    ? new Welcome(tell.name(), GENESIS, list.get()).encode()
+                                    : tell.encode();
+                    sender.send("a", empty.address(), answer);
+                });
+    }
+
+    private NodeList listOf(long version, String... names) {
+        return new NodeList(
+                version,
+                Stream.of(names)
+                        .map(this::entry)
+                        .map(node ->
+                                new ClusterNode(
+                                        new NodeId(1, node.rpc().port()),
+                                        node.zone(),
+                                        node.name(),
+                                        node.rpc().toString(),
+                                        false))
+                        .toList());
+    }
+
+    private NodeEntry entry(String name) {
+        return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
+    }
+
+    private Optional<Welcome> replaceWithFileOf(RpcServer empty, String... names) throws Exception {
+        List<NodeEntry> listed = Stream.of(names).map(this::entry).toList();
+        NodeConfig config =
+                new NodeConfig("a", listed, ClientAccess.OPEN, Optional.empty(), Optional.empty());
+        return new DiskReplacement(config, new HelloSender(group, Optional.empty())).run(empty);
+    }
+
+    private static Tell tell(String name, Optional<RunHistory> lastRun, long lastGroup) {
+        return new Tell(name, LOST, lastRun, lastGroup, FeatureLevel.NODES_JOIN);
+    }
+
+    @Test
+    void theNodesOfTheClusterCountAndNotThoseOfTheFile() throws Exception {
+        RpcServer empty = listen("a");
+        listen("gone");
+        Supplier<NodeList> list = () -> listOf(5, "a", "b", "c");
+        answer(tell("b", Optional.empty(), 40), empty, list);
+        answer(tell("c", THIRD_RUN, 50), empty, list);
+
+        assertThat(replaceWithFileOf(empty, "a", "b", "gone"))
+                .map(Welcome::nodes)
+                .hasValue(list.get());
+
+        try (NodeFiles files = NodeFiles.open(directory)) {
+            assertThat(files.runs().incarnation()).isEqualTo(4);
+            assertThat(files.lastGroupLost()).hasValue(50);
+        }
+    }
+
+    @Test
+    void aDeadNodeIsWaitedForUntilItIsRemoved() throws Exception {
+        RpcServer empty = listen("a");
+        listen("dead");
+        AtomicInteger asked = new AtomicInteger();
+        answer(
+                tell("b", THIRD_RUN, 1),
+                empty,
+                () ->
+                        asked.getAndIncrement() == 0
+                                ? listOf(5, "a", "b", "dead")
+                                : listOf(6, "a", "b"));
+
+        assertThat(replaceWithFileOf(empty, "a", "b"))
+                .map(Welcome::nodes)
+                .hasValue(listOf(6, "a", "b"));
+    }
+
+    @Test
+    void twoNodesThatHaveLostTheirDisksDoNotWaitForEachOther() throws Exception {
+        RpcServer empty = listen("a");
+        HelloSender sender = new HelloSender(group, Optional.empty());
+        listen("c")
+                .onHello(_ ->
+                        sender.send("a", empty.address(), new DiskQuestion.Ask("c", "").encode()));
+        answer(tell("b", Optional.empty(), 7), empty, () -> listOf(5, "a", "b", "c"));
+
+        assertThat(replaceWithFileOf(empty, "a", "b")).isPresent();
+
+        try (NodeFiles files = NodeFiles.open(directory)) {
+            assertThat(files.nodeId()).isEqualTo(LOST);
+            assertThat(files.lastGroupLost()).hasValue(7);
         }
     }
 
