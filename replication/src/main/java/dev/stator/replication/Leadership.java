@@ -219,6 +219,11 @@ final class Leadership {
                 present.isJoint()
                         ? present.succeeded()
                         : change.next(present, followers, acceptor.log().lastLsn());
+        if (next == null) {
+            next =
+                    change.withoutSilentVoter(
+                            present, followers, leases.timing().leaseNanos(), nowNanos);
+        }
         if (next != null) {
             long lsn = append(LogEntry.Kind.CONFIGURATION, next);
             electorate = electorate();

@@ -1,5 +1,6 @@
 package dev.stator.replication;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,10 +15,15 @@ import org.jspecify.annotations.Nullable;
  *        ──committed──► their configuration ──committed──► done
  * </pre>
  *
+ * <p>A new member that has once lost its disk is admitted only when all voters have confirmed the
+ * leader. So a voter that does not answer, and is to lose its vote anyway, loses it first.
+ *
  * <p>Who leads next ends a joint configuration that it finds, and knows nothing else of the change:
  * it has to be asked again.
  */
 final class MemberChange {
+    private static final int VOTERS_MIN = 2;
+
     private List<Member> wanted;
 
     /** Nodes that are no members any more, until they say that they have no replica. */
@@ -58,6 +64,56 @@ final class MemberChange {
             return null;
         }
         return present.joinedBy(wanted);
+    }
+
+    /**
+     * The payload of a joint configuration that takes the vote from a silent member which keeps a
+     * new one from being admitted; else null. Two voters stay at least, all of which answer.
+     *
+     * @param patienceNanos for which the admission is waited for
+     */
+    byte @Nullable [] withoutSilentVoter(
+            Configuration present,
+            Map<NodeId, Progress> followers,
+            long patienceNanos,
+            long nowNanos) {
+        boolean isHeldUp = false;
+        for (Member member : wanted) {
+            Progress follower = followers.get(member.node());
+            isHeldUp |=
+                    follower != null
+                            && isPromoted(member, present)
+                            && follower.awaitsAdmission(patienceNanos, nowNanos);
+        }
+        if (!isHeldUp) {
+            return null;
+        }
+        List<Member> voters = present.members().stream().filter(Member::votes).toList();
+        List<Member> silent =
+                voters.stream()
+                        .filter(voter -> isSilent(followers.get(voter.node()), nowNanos))
+                        .toList();
+        if (silent.size() != 1 || voters.size() - 1 < VOTERS_MIN) {
+            return null;
+        }
+        Member gone = silent.getFirst();
+        Member absent = new Member(gone.node(), Member.Role.ABSENT);
+        List<Member> next = new ArrayList<>(present.members());
+        if (wanted.contains(absent)) {
+            next.set(next.indexOf(gone), absent);
+        } else if (gone.role() == Member.Role.LOG && !wants(gone.node())) {
+            next.remove(gone);
+        } else {
+            return null; // One that is drained keeps its vote while the items are copied.
+        }
+        return present.joinedBy(next);
+    }
+
+    /**
+     * @param follower null of the leader itself
+     */
+    private static boolean isSilent(@Nullable Progress follower, long nowNanos) {
+        return follower != null && !follower.holdsGrant(nowNanos);
     }
 
     /** Whether a member gets a vote, or items, that it does not have yet. */

@@ -201,6 +201,13 @@ final class Progress {
         snapshotLsn = NONE;
     }
 
+    /** Whether the member has asked to be taken back so long ago, and is not. */
+    boolean awaitsAdmission(long forNanos, long nowNanos) {
+        return returning != null
+                && returning.lsn() == 0
+                && nowNanos - returning.askedNanos() >= forNanos;
+    }
+
     void readmitFrom(Return asked, long lsn) {
         returning = new Return(asked.incarnation(), asked.askedNanos(), lsn);
     }

@@ -201,4 +201,51 @@ class JointConfigurationTest extends OneMember {
 
         assertThat(member.takeSent(C, GroupMessage.Readmission.class)).isEmpty();
     }
+
+    private static final Member AWAITED = new Member(C, Member.Role.ABSENT);
+    private static final List<Member> WITH_STAND_IN =
+            List.of(storing(A), storing(B), new Member(D, Member.Role.LOG), AWAITED);
+
+    /** D has lost its disk, and is to be a member; what A has proposed after a while. */
+    private List<Member> successorsAfter(long nanos, List<Member> wanted, NodeId... answering) {
+        Ballot ballot = lead();
+        member.receive(B, confirmed(ballot, 1));
+        member.group.changeMembers(wanted, now);
+        member.receive(D, new GroupMessage.LogLost(ballot, 2));
+        now += nanos;
+        for (NodeId node : answering) {
+            renewedBy(node, 1);
+            member.receive(node, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
+        }
+        member.group.changeMembers(wanted, now);
+        return member.group.configuration().successors();
+    }
+
+    @Test
+    void aSilentMemberThatKeepsItsStandInOutLosesItsVoteFirst() {
+        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_STAND_IN, B))
+                .containsExactly(storing(A), storing(B), AWAITED);
+    }
+
+    @Test
+    void aSilentMemberHasALeaseToAnswer() {
+        assertThat(successorsAfter(0, WITH_STAND_IN, B)).isEmpty();
+    }
+
+    @Test
+    void aMemberThatAnswersKeepsItsVote() {
+        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_STAND_IN, B, C)).isEmpty();
+    }
+
+    @Test
+    void ofTwoSilentMembersNoneLosesItsVote() {
+        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_STAND_IN)).isEmpty();
+    }
+
+    @Test
+    void aSilentMemberThatIsDrainedKeepsItsVote() {
+        List<Member> wanted = List.of(storing(A), storing(B), storing(D));
+
+        assertThat(successorsAfter(TIMING.leaseNanos(), wanted, B)).isEmpty();
+    }
 }

@@ -25,6 +25,9 @@ import java.util.Optional;
  * that is away, that is not busy, and has the fewest replicas, in this order of weight. Where there
  * is none, nothing changes. Log replicas go to nodes that host nothing else, where there are any;
  * these never get items.
+ *
+ * <p>A leader may take the vote from a member before its stand-in has one. Where that change is not
+ * completed, the group is given a third voter before anything else.
  */
 final class Succession {
     private final Nodes nodes;
@@ -79,9 +82,38 @@ final class Succession {
 
     /** What a group is to have next; empty where it may stay as it is. */
     Optional<Step> next(List<Member> present) {
-        return awaitedNoMore(present)
+        return completed(present)
+                .or(() -> awaitedNoMore(present))
                 .or(() -> succeeded(present))
                 .or(() -> isStoredOnce(present) ? filled(present) : Optional.empty());
+    }
+
+    private static boolean lacksVoter(List<Member> present) {
+        return present.stream().filter(Member::votes).count() < Placement.REPLICAS;
+    }
+
+    /** The vote that is lacking goes to a member that is back, or else to another node. */
+    private Optional<Step> completed(List<Member> present) {
+        if (!hasStandIns || !lacksVoter(present)) {
+            return Optional.empty();
+        }
+        List<Member> wanted = new ArrayList<>(present);
+        Optional<Member> unreplaced =
+                absent(present).stream()
+                        .filter(absent -> standIn(absent, present).isEmpty())
+                        .findFirst();
+        if (unreplaced.isPresent() && nodes.mayTake(unreplaced.get().node())) {
+            NodeId back = unreplaced.get().node();
+            wanted.set(wanted.indexOf(unreplaced.get()), new Member(back, Role.STORAGE));
+            return Optional.of(new Step(wanted, "node '%s' is back".formatted(nodes.name(back))));
+        }
+        Role role = unreplaced.isPresent() ? Role.LOG : Role.STORAGE;
+        List<Member> voters = present.stream().filter(Member::votes).toList();
+        return fittest(voters, role, present, unreplaced)
+                .map(node -> {
+                    wanted.add(voters.size(), new Member(node, role));
+                    return new Step(wanted, "a third member gets a vote");
+                });
     }
 
     /** One that is back takes its place again, and one that is given up leaves it for good. */
@@ -94,7 +126,7 @@ final class Succession {
                         isBack
                                 ? Optional.of(absent.node())
                                 : standIn.flatMap(member -> placeOf(member, present));
-                if (standIn.isEmpty() || next.isPresent()) {
+                if (standIn.isEmpty() ? !lacksVoter(present) : next.isPresent()) {
                     String name = nodes.name(absent.node());
                     return Optional.of(
                             new Step(
@@ -192,7 +224,7 @@ final class Succession {
 
     /**
      * Which log replica makes way for a member: the one in its zone, so that no two members are in
-     * one; else any.
+     * one; else any that is not in the zone of another absent member.
      */
     private Optional<Member> standIn(Member absent, List<Member> present) {
         List<Member> standIns =
@@ -200,7 +232,13 @@ final class Succession {
         return standIns.stream()
                 .filter(member -> zone(member).equals(zone(absent)))
                 .findFirst()
-                .or(() -> standIns.stream().findFirst());
+                .or(() ->
+                        standIns.stream()
+                                .filter(member ->
+                                        absent(present).stream()
+                                                .noneMatch(
+                                                        other -> zone(other).equals(zone(member))))
+                                .findFirst());
     }
 
     private Optional<String> zone(Member member) {
@@ -240,6 +278,12 @@ final class Succession {
                         .filter(member -> !member.equals(gone))
                         .filter(member -> member.votes() || gone.role() == Role.STORAGE)
                         .toList();
+        return fittest(staying, role, present, Optional.of(gone));
+    }
+
+    /** Of the nodes that are no members, and in no zone of those that stay. */
+    private Optional<NodeId> fittest(
+            List<Member> staying, Role role, List<Member> present, Optional<Member> gone) {
         List<String> zones =
                 nodes.all().stream()
                         .filter(node -> isAmong(staying, node))
@@ -260,12 +304,14 @@ final class Succession {
         return successor;
     }
 
-    private Comparator<ClusterNode> fittestFirst(Member gone) {
+    private Comparator<ClusterNode> fittestFirst(Optional<Member> gone) {
         Optional<ClusterNode> failed =
-                nodes.all().stream()
-                        .filter(node ->
-                                node.node().equals(gone.node()) && nodes.isAway(node.node()))
-                        .findFirst();
+                gone.map(Member::node)
+                        .filter(nodes::isAway)
+                        .flatMap(away ->
+                                nodes.all().stream()
+                                        .filter(node -> node.node().equals(away))
+                                        .findFirst());
         return Comparator.<ClusterNode, Boolean>comparing(node -> !headroom.hasRoom(node.node(), 0))
                 .thenComparing(node -> failed.filter(node::sharesRackWith).isPresent())
                 .thenComparing(node -> headroom.strain(node.node()))

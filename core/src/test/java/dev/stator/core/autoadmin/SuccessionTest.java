@@ -243,4 +243,44 @@ class SuccessionTest {
         awayForLong.addAll(List.of(C1, C2, LOGS));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
     }
+
+    private static List<Member> withTwoVoters() {
+        return List.of(storing(A), storing(B), new Member(C1, Role.ABSENT));
+    }
+
+    @Test
+    void aMemberThatHasLostItsVoteToNobodyGetsItBack() {
+        present = withTwoVoters();
+
+        assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
+    }
+
+    @Test
+    void aMemberThatHasLostItsVoteToNobodyIsAwaitedUntilAnotherNodeCanTakeIt() {
+        present = withTwoVoters();
+        awayForLong.add(C1);
+        away.addAll(List.of(C2, C3));
+        assertThat(next()).isEqualTo(withTwoVoters());
+
+        away.remove(C3);
+        assertThat(next()).isEqualTo(awaiting(C1, C3));
+        assertThat(next()).containsExactly(storing(A), storing(B), storing(C3));
+    }
+
+    @Test
+    void theStandInOfAnotherZoneDoesNotMakeUpForALackingVote() {
+        Member standIn = new Member(B2, Role.LOG);
+        Member awaited = new Member(B, Role.ABSENT);
+        present = List.of(storing(A), standIn, awaited, new Member(C1, Role.ABSENT));
+        away.add(B);
+
+        assertThat(next()).containsExactly(storing(A), standIn, awaited, storing(C1));
+    }
+
+    @Test
+    void aGroupOfTwoGetsAThirdMember() {
+        present = List.of(storing(A), storing(B));
+
+        assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
+    }
 }
