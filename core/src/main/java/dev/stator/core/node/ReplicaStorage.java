@@ -7,6 +7,7 @@ import dev.stator.core.partition.ChangeReading;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.partition.UnappliableEntryException;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -175,7 +176,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         StoreBatch effects;
         try {
             effects = partition.apply(entry);
-        } catch (RuntimeException e) { // Every replica meets the same entry, also after a restart.
+        } catch (UnappliableEntryException e) {
             shard.port().applyFailed(id(), e);
             note(new Defect("entry " + entry + " cannot be applied: " + e.getMessage(), false));
             return;

@@ -278,23 +278,26 @@ public final class Partition {
      * Takes the next committed entry. The store is to take the batch, after those of the entries
      * before it, and {@link #applied} to be called then.
      *
-     * @throws MalformedEncodingException if this replica does not know how to; nothing was done
+     * @throws UnappliableEntryException if this replica cannot; nothing was done
      */
     public StoreBatch apply(LogEntry entry) {
-        Invariants.check(
-                entry.lsn() == takenLsn + 1, "entries out of order", entry.lsn(), takenLsn);
-        Ballot ballotBefore = state.appliedBallot();
-        Invariants.check(
-                entry.ballot().compareTo(ballotBefore) >= 0,
-                "ballots never fall along a log",
-                entry,
-                ballotBefore);
-        EntryEffects effects = EntryEffects.of(entry, descriptor, local, state.records());
+        EntryEffects effects;
+        PartitionState after;
+        byte[] encoded;
+        StoreBatch batch;
+        try {
+            checkOrder(entry);
+            effects = EntryEffects.of(entry, descriptor, local, state.records());
+            after = effects.stateAfter(state, entry);
+            encoded = after.equals(state) ? encodedState : after.encode();
+            batch = effects.toBatch(descriptor, entry, encoded);
+        } catch (RuntimeException e) {
+            throw new UnappliableEntryException(entry.lsn(), e);
+        }
         takenLsn = entry.lsn();
-        PartitionState after = effects.stateAfter(state, entry);
         if (!after.equals(state)) {
             state = after;
-            encodedState = state.encode();
+            encodedState = encoded;
             writes.deleted(state.maxDeleteMicros());
             if (effects.split() != null) {
                 narrow();
@@ -316,7 +319,18 @@ public final class Partition {
         if (effects.split() != null) {
             urgency = Urgency.NOW; // The child begins when the store has it.
         }
-        return effects.toBatch(descriptor, entry, encodedState);
+        return batch;
+    }
+
+    private void checkOrder(LogEntry entry) {
+        Invariants.check(
+                entry.lsn() == takenLsn + 1, "entries out of order", entry.lsn(), takenLsn);
+        Ballot ballotBefore = state.appliedBallot();
+        Invariants.check(
+                entry.ballot().compareTo(ballotBefore) >= 0,
+                "ballots never fall along a log",
+                entry,
+                ballotBefore);
     }
 
     /**

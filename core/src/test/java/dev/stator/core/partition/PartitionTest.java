@@ -38,7 +38,6 @@ import dev.stator.core.wire.PartitionResponse.Written;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
-import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.DocumentPath;
@@ -672,7 +671,7 @@ class PartitionTest {
                         new byte[] {2});
         leader.partition.stopLeading();
         assertThatThrownBy(() -> leader.partition.apply(unknown))
-                .isInstanceOf(MalformedEncodingException.class)
+                .isInstanceOf(UnappliableEntryException.class)
                 .hasMessageContaining("unknown version of a command: 2");
         assertThat(leader.partition.appliedLsn()).isEqualTo(1);
         leader.lead();
@@ -686,7 +685,7 @@ class PartitionTest {
         Change change = new Change.Delete(key(pkIn(KeyRange.segment(1, 2))), 1);
         fixture.append(
                 LogEntry.Kind.COMMAND, CommandCodec.encode(new Command.Changes(List.of(change))));
-        assertThatThrownBy(fixture::applyAll).isInstanceOf(Invariants.Violation.class);
+        assertThatThrownBy(fixture::applyAll).hasCauseInstanceOf(Invariants.Violation.class);
     }
 
     @Test
@@ -698,7 +697,7 @@ class PartitionTest {
                         LogEntry.Kind.BALLOT_START,
                         new byte[0]);
         assertThatThrownBy(() -> leader.partition.apply(later))
-                .isInstanceOf(Invariants.Violation.class)
+                .hasCauseInstanceOf(Invariants.Violation.class)
                 .hasMessageContaining("entries out of order");
         assertThatThrownBy(() -> leader.partition.applied(2))
                 .isInstanceOf(Invariants.Violation.class);
@@ -708,7 +707,7 @@ class PartitionTest {
     void aFallingBallotIsABug() {
         LogEntry older = new LogEntry(2, Ballot.NONE, LogEntry.Kind.BALLOT_START, new byte[0]);
         assertThatThrownBy(() -> leader.partition.apply(older))
-                .isInstanceOf(Invariants.Violation.class)
+                .hasCauseInstanceOf(Invariants.Violation.class)
                 .hasMessageContaining("ballots never fall");
     }
 
