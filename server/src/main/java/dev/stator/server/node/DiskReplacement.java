@@ -1,5 +1,6 @@
 package dev.stator.server.node;
 
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.server.config.Endpoint;
@@ -112,7 +113,7 @@ final class DiskReplacement {
         return welcome;
     }
 
-    /** Those who have answered are asked again in turn: a node that is missing may be removed. */
+    /** Those who have answered are asked again in turn: a node that is missing may be drained. */
     private void ask(List<String> missing) {
         round++;
         byte[] question = new DiskQuestion.Ask(config.name(), ownAddress()).encode();
@@ -150,7 +151,7 @@ final class DiskReplacement {
                 welcome.isPresent()
                         || told.values().stream()
                                 .allMatch(tell -> tell.level() < FeatureLevel.NODES_JOIN);
-        return knowsNodes && !told.isEmpty() && missing().isEmpty();
+        return knowsNodes && !told.isEmpty() && missing().stream().noneMatch(this::isWaitedFor);
     }
 
     /** Whether the node was no member of a cluster. */
@@ -160,16 +161,24 @@ final class DiskReplacement {
                 : told.isEmpty() && unformed.containsAll(missing());
     }
 
-    /** The others may not know a node that is to join. */
+    /**
+     * The others may not know a node that is to join, and those that the configuration does not
+     * list may have an old address. Not every time: earlier versions read no such question.
+     */
     private String ownAddress() {
-        return config.whenEmpty().mayJoin() ? config.self().rpc().toString() : "";
+        boolean tells = config.whenEmpty().mayJoin() || (welcome.isPresent() && round % 2 == 0);
+        return tells ? config.self().rpc().toString() : "";
     }
 
     private List<String> missing() {
-        return others.keySet().stream()
-                .filter(name -> !told.containsKey(name))
-                .filter(name -> welcome.isEmpty() || !emptied.contains(name))
-                .toList();
+        return others.keySet().stream().filter(name -> !told.containsKey(name)).toList();
+    }
+
+    /** An operator can drain a dead node, but not always remove it before this one is back. */
+    private boolean isWaitedFor(String name) {
+        return welcome.isEmpty()
+                || (!emptied.contains(name)
+                        && welcome.get().nodes().named(name).filter(ClusterNode::leaves).isEmpty());
     }
 
     private void take(byte @Nullable [] answer) throws StartException {
@@ -185,8 +194,9 @@ final class DiskReplacement {
             } else if (question instanceof DiskQuestion.Ask(String name, var _)) {
                 unformed.add(name);
                 emptied.add(name);
-            } else if (question instanceof DiskQuestion.Stranger) {
-                isStranger = true;
+            } else if (question instanceof DiskQuestion.Stranger(String name)) {
+                // One that was away may not have heard yet that the member has joined.
+                isStranger |= told.isEmpty() || told.containsKey(name);
             } else if (joining instanceof Welcome listed) {
                 know(listed);
             } else if (joining instanceof JoinMessage.Refused refused) {

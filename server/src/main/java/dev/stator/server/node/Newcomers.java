@@ -3,6 +3,7 @@ package dev.stator.server.node;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.NodeId;
@@ -10,6 +11,7 @@ import dev.stator.server.config.Endpoint;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.formation.JoinMessage;
+import dev.stator.storage.identity.RunHistory;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -61,15 +63,15 @@ final class Newcomers implements ClusterFormation.Reception {
 
     private Optional<DiskQuestion.Tell> tellOf(NodeId member, NodeRuntime runtime) {
         OptionalLong lastGroup = runtime.lastGroupNow();
-        return lastGroup.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new DiskQuestion.Tell(
-                                name,
-                                member,
-                                runtime.lastRunOf(member),
-                                lastGroup.getAsLong(),
-                                runtime.featureLevel()));
+        Optional<RunHistory> lastRun = runtime.lastRunOf(member);
+        // A node that has heard nobody yet does not know the level either.
+        if (lastGroup.isEmpty()
+                || (lastRun.isEmpty() && runtime.featureLevel() < FeatureLevel.NODES_JOIN)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new DiskQuestion.Tell(
+                        name, member, lastRun, lastGroup.getAsLong(), runtime.featureLevel()));
     }
 
     @Override

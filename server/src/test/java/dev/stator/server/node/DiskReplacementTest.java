@@ -8,6 +8,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
@@ -132,7 +133,14 @@ class DiskReplacementTest {
     private Optional<Welcome> replaceWithFileOf(RpcServer empty, String... names) throws Exception {
         List<NodeEntry> listed = Stream.of(names).map(this::entry).toList();
         NodeConfig config =
-                new NodeConfig("a", listed, ClientAccess.OPEN, Optional.empty(), Optional.empty());
+                new NodeConfig(
+                        "a",
+                        listed,
+                        ClientAccess.OPEN,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        EmptyDirectory.JOINS_OR_IS_REFILLED);
         return new DiskReplacement(config, new HelloSender(group, Optional.empty())).run(empty);
     }
 
@@ -159,21 +167,41 @@ class DiskReplacementTest {
     }
 
     @Test
-    void aDeadNodeIsWaitedForUntilItIsRemoved() throws Exception {
+    void aDeadNodeIsWaitedForUntilItIsDrained() throws Exception {
         RpcServer empty = listen("a");
         listen("dead");
         AtomicInteger asked = new AtomicInteger();
         answer(
                 tell("b", THIRD_RUN, 1),
                 empty,
-                () ->
-                        asked.getAndIncrement() == 0
-                                ? listOf(5, "a", "b", "dead")
-                                : listOf(6, "a", "b"));
+                () -> {
+                    NodeList list = listOf(5, "a", "b", "dead");
+                    return asked.getAndIncrement() == 0
+                            ? list
+                            : list.with(list.nodes().getLast().leaving(true));
+                });
 
         assertThat(replaceWithFileOf(empty, "a", "b"))
-                .map(Welcome::nodes)
-                .hasValue(listOf(6, "a", "b"));
+                .map(welcome -> welcome.nodes().version())
+                .hasValue(6L);
+    }
+
+    @Test
+    void aNodeThatHasNotHeardOfTheMemberYetDoesNotMakeItANewOne() throws Exception {
+        RpcServer empty = listen("a");
+        HelloSender sender = new HelloSender(group, Optional.empty());
+        AtomicInteger asked = new AtomicInteger();
+        listen("late")
+                .onHello(_ -> {
+                    DiskQuestion answer =
+                            asked.getAndIncrement() < 2
+                                    ? new DiskQuestion.Stranger("late")
+                                    : tell("late", Optional.empty(), 1);
+                    sender.send("a", empty.address(), answer.encode());
+                });
+        answer(tell("b", THIRD_RUN, 1), empty, () -> listOf(5, "a", "b", "late"));
+
+        assertThat(replaceWithFileOf(empty, "a", "b")).isPresent();
     }
 
     @Test
