@@ -51,6 +51,10 @@ final class DiskReplacement {
     private static final long ASK_EVERY_MILLIS = 200;
     private static final long LIST_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** For which answers are awaited that need not come: of drained nodes, and after a denial. */
+    private static final int ROUNDS_OF_GRACE = 10;
+
     private static final int ANSWERS_MAX = 256;
 
     /** Of a member that no node has heard from. */
@@ -71,7 +75,10 @@ final class DiskReplacement {
     private Optional<Welcome> welcome = Optional.empty();
     private long listAskedAtNanos = System.nanoTime() - LIST_EVERY_NANOS;
     private int round;
-    private boolean isStranger;
+    private int welcomedInRound;
+
+    /** In which a node has first said that it knows no such member; or zero. */
+    private int strangerInRound;
 
     DiskReplacement(NodeConfig config, HelloSender sender) {
         this.config = config;
@@ -126,6 +133,7 @@ final class DiskReplacement {
     /** Only right after a node has known the member: one that was removed would join again. */
     private void askForList(Tell tell) {
         if (tell.level() >= FeatureLevel.NODES_JOIN
+                && strangerInRound == 0
                 && System.nanoTime() - listAskedAtNanos >= LIST_EVERY_NANOS) {
             listAskedAtNanos = System.nanoTime();
             String rack = tell.level() >= FeatureLevel.PLACEMENT ? config.self().rack() : "";
@@ -157,7 +165,7 @@ final class DiskReplacement {
     /** Whether the node was no member of a cluster. */
     private boolean isNew() {
         return config.whenEmpty().mayJoin()
-                ? isStranger
+                ? strangerInRound > 0 && round > strangerInRound + ROUNDS_OF_GRACE
                 : told.isEmpty() && unformed.containsAll(missing());
     }
 
@@ -176,9 +184,13 @@ final class DiskReplacement {
 
     /** An operator can drain a dead node, but not always remove it before this one is back. */
     private boolean isWaitedFor(String name) {
-        return welcome.isEmpty()
-                || (!emptied.contains(name)
-                        && welcome.get().nodes().named(name).filter(ClusterNode::leaves).isEmpty());
+        if (welcome.isEmpty()) {
+            return true;
+        }
+        boolean isDrained =
+                welcome.get().nodes().named(name).filter(ClusterNode::leaves).isPresent();
+        return !emptied.contains(name)
+                && (!isDrained || round <= welcomedInRound + ROUNDS_OF_GRACE);
     }
 
     private void take(byte @Nullable [] answer) throws StartException {
@@ -189,6 +201,9 @@ final class DiskReplacement {
             DiskQuestion question = DiskQuestion.decode(answer).orElse(null);
             JoinMessage joining = JoinMessage.decode(answer).orElse(null);
             if (question instanceof Tell tell && others.containsKey(tell.name())) {
+                if (told.isEmpty()) {
+                    strangerInRound = 0;
+                }
                 told.put(tell.name(), tell);
                 askForList(tell);
             } else if (question instanceof DiskQuestion.Ask(String name, var _)) {
@@ -196,7 +211,9 @@ final class DiskReplacement {
                 emptied.add(name);
             } else if (question instanceof DiskQuestion.Stranger(String name)) {
                 // One that was away may not have heard yet that the member has joined.
-                isStranger |= told.isEmpty() || told.containsKey(name);
+                if ((told.isEmpty() || told.containsKey(name)) && strangerInRound == 0) {
+                    strangerInRound = round;
+                }
             } else if (joining instanceof Welcome listed) {
                 know(listed);
             } else if (joining instanceof JoinMessage.Refused refused) {
@@ -215,6 +232,7 @@ final class DiskReplacement {
     private void know(Welcome listed) {
         if (welcome.isEmpty() || listed.nodes().version() > welcome.get().nodes().version()) {
             welcome = Optional.of(listed);
+            welcomedInRound = round;
             NodeAddresses addresses = new NodeAddresses(config);
             others.clear();
             listed.nodes().nodes().forEach(node -> others.put(node.name(), addresses.of(node)));

@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class DiskReplacementTest {
@@ -186,8 +188,9 @@ class DiskReplacementTest {
                 .hasValue(6L);
     }
 
-    @Test
-    void aNodeThatHasNotHeardOfTheMemberYetDoesNotMakeItANewOne() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatHasNotHeardOfTheMemberYetDoesNotMakeItANewOne(boolean isInFile) throws Exception {
         RpcServer empty = listen("a");
         HelloSender sender = new HelloSender(group, Optional.empty());
         AtomicInteger asked = new AtomicInteger();
@@ -201,7 +204,11 @@ class DiskReplacementTest {
                 });
         answer(tell("b", THIRD_RUN, 1), empty, () -> listOf(5, "a", "b", "late"));
 
-        assertThat(replaceWithFileOf(empty, "a", "b")).isPresent();
+        assertThat(
+                        isInFile
+                                ? replaceWithFileOf(empty, "a", "b", "late")
+                                : replaceWithFileOf(empty, "a", "b"))
+                .isPresent();
     }
 
     @Test
