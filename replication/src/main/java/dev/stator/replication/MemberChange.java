@@ -58,6 +58,7 @@ final class MemberChange {
             Progress follower = followers.get(member.node());
             if (follower != null && isPromoted(member, present)) {
                 caughtUp &= follower.catchesUpWith(lastLsn, member.role() == Member.Role.STORAGE);
+                caughtUp &= follower.matchLsn >= present.lsn();
             }
         }
         if (!caughtUp) {

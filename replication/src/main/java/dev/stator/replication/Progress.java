@@ -184,6 +184,7 @@ final class Progress {
     void becomesMember(long lsn) {
         grantsFromLsn = lsn;
         grantIncarnation = 0;
+        goalLsn = 0;
     }
 
     @Nullable Return returning() {

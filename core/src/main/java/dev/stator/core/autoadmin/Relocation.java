@@ -28,6 +28,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Gives groups other members: where the nodes of some are leaving or away ({@link Succession}), and
@@ -295,11 +297,15 @@ final class Relocation {
     private void consider(GroupId group, Succession succession, Headroom headroom) {
         Optional<GroupRoute> route = tenure.routes().find(group);
         List<Member> known = moves.get(group);
-        if (route.isEmpty()
-                || (known != null && isStillRight(known) && !isOutdated(group, headroom))) {
+        if (route.isEmpty()) {
             return;
         }
         List<Member> present = route.get().members();
+        if (known != null
+                && isStillRight(known, present, succession)
+                && !isOutdated(group, headroom)) {
+            return;
+        }
         // Where who was to be a member has gone, and nobody else is needed, all stays as it is.
         Optional<Succession.Step> step =
                 succession
@@ -312,6 +318,11 @@ final class Relocation {
                                                         "the members stay: a node that was to be one is away, drained or full")));
         if (step.isEmpty()) {
             present.stream().filter(Member::votes).map(Member::node).forEach(this::noteUnreplaced);
+        }
+        if (known != null
+                && step.isPresent()
+                && doesTheSame(known, step.get().members(), present)) {
+            return; // Another node in the place of its new one would begin anew.
         }
         boolean isCopied = step.isPresent() && isCopied(step.get().members(), present);
         boolean hasRoom =
@@ -345,12 +356,35 @@ final class Relocation {
                 && !headroom.mayRelieve(move.to(), move.from(), 0);
     }
 
-    /** Whether nobody who is to be a member has gone since that was decided. */
-    private boolean isStillRight(List<Member> wanted) {
+    /**
+     * Whether nobody who is to be a member has gone since that was decided, nor one with items that
+     * was to leave alive.
+     */
+    private boolean isStillRight(List<Member> wanted, List<Member> present, Succession succession) {
         return wanted.stream()
-                .filter(Member::votes)
-                .noneMatch(member ->
-                        presence.isGivenUp(member.node()) || presence.isAbsent(member.node()));
+                        .filter(Member::votes)
+                        .noneMatch(member ->
+                                presence.isGivenUp(member.node())
+                                        || presence.isAbsent(member.node()))
+                && present.stream()
+                        .filter(member -> member.role() == Member.Role.STORAGE)
+                        .filter(succession::needsStandIn)
+                        .allMatch(member ->
+                                wanted.contains(new Member(member.node(), Member.Role.ABSENT)));
+    }
+
+    /** Whether two moves differ in their new nodes at most, and those of the first can go on. */
+    private boolean doesTheSame(List<Member> known, List<Member> wanted, List<Member> present) {
+        Set<NodeId> nodes = present.stream().map(Member::node).collect(Collectors.toSet());
+        return known.size() == wanted.size()
+                && IntStream.range(0, known.size())
+                        .allMatch(i -> {
+                            Member one = known.get(i);
+                            Member other = wanted.get(i);
+                            return nodes.contains(one.node()) || nodes.contains(other.node())
+                                    ? one.equals(other)
+                                    : one.role() == other.role() && presence.mayTake(one.node());
+                        });
     }
 
     private boolean isCopied(GroupId moving) {

@@ -83,6 +83,7 @@ final class Succession {
     /** What a group is to have next; empty where it may stay as it is. */
     Optional<Step> next(List<Member> present) {
         return completed(present)
+                .or(() -> stoodInFor(present))
                 .or(() -> awaitedNoMore(present))
                 .or(() -> succeeded(present))
                 .or(() -> isStoredOnce(present) ? filled(present) : Optional.empty());
@@ -100,7 +101,10 @@ final class Succession {
         List<Member> wanted = new ArrayList<>(present);
         Optional<Member> unreplaced =
                 absent(present).stream()
-                        .filter(absent -> standIn(absent, present).isEmpty())
+                        .filter(absent ->
+                                standIn(absent, present)
+                                        .filter(member -> zone(member).equals(zone(absent)))
+                                        .isEmpty())
                         .findFirst();
         if (unreplaced.isPresent() && nodes.mayTake(unreplaced.get().node())) {
             NodeId back = unreplaced.get().node();
@@ -144,20 +148,27 @@ final class Succession {
         return Optional.empty();
     }
 
+    /**
+     * Before all that copies items: a stand-in votes within seconds, and a node that has lost its
+     * disk is given nothing while a voter is silent.
+     */
+    private Optional<Step> stoodInFor(List<Member> present) {
+        return present.stream()
+                .filter(this::needsStandIn)
+                .flatMap(member -> succeeded(present, member, false).stream())
+                .findFirst();
+    }
+
+    boolean needsStandIn(Member member) {
+        return hasStandIns && member.votes() && nodes.isAbsent(member.node());
+    }
+
     private Optional<Step> succeeded(List<Member> present) {
-        for (Member member : present) {
-            boolean isGivenUp = nodes.isGivenUp(member.node());
-            boolean isAbsent = hasStandIns && nodes.isAbsent(member.node());
-            // A stand-in first: it votes within seconds, and copies of items wait for their turn.
-            Optional<Step> wanted =
-                    (isGivenUp || isAbsent) && member.votes()
-                            ? succeeded(present, member, !isAbsent)
-                            : Optional.empty();
-            if (wanted.isPresent()) {
-                return wanted;
-            }
-        }
-        return Optional.empty();
+        return present.stream()
+                .filter(member ->
+                        member.votes() && nodes.isGivenUp(member.node()) && !needsStandIn(member))
+                .flatMap(member -> succeeded(present, member, true).stream())
+                .findFirst();
     }
 
     private Optional<Step> succeeded(List<Member> present, Member gone, boolean isGivenUp) {

@@ -33,9 +33,11 @@ import dev.stator.core.wire.NodeRoles;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -307,6 +309,51 @@ class RelocationTest {
         world.run(3_000);
         assertThat(replacement("delta")).contains("No node can take the replicas");
         assertThat(world.ask(new ListNodes()).toString()).doesNotContain("leaves=true");
+    }
+
+    private Set<Member> wantedMembers() {
+        return sent(ChangeMembers.class).stream()
+                .flatMap(asked -> ((ChangeMembers) asked).members().stream())
+                .collect(Collectors.toSet());
+    }
+
+    @Test
+    void aNodeThatDiesWhileItIsDrainedGetsStandIns() {
+        begin();
+        world.changesMembers = false;
+        join();
+        world.ask(new DrainNode(ALPHA, true));
+        world.run(5_000);
+        world.crash(NODE_A);
+        world.run(10_000);
+
+        world.transmitted.clear();
+        world.run(2_000);
+        assertThat(wantedMembers())
+                .contains(new Member(NODE_D, Member.Role.LOG))
+                .doesNotContain(new Member(NODE_D, Member.Role.STORAGE));
+    }
+
+    @Test
+    void aMoveKeepsItsNewNodeWhileAnotherMemberIsDrainedAsWell() {
+        begin();
+        world.changesMembers = false;
+        join();
+        for (String zone : List.of("a", "b", "c")) {
+            NodeId spare = new NodeId(0xE, zone.charAt(0));
+            world.start(spare);
+            world.ask(new AddNode(new ClusterNode(spare, zone, "spare-" + zone, "", false)));
+        }
+        world.ask(new DrainNode(ALPHA, true));
+        world.ask(new DrainNode(NODE_C.toString(), true));
+        world.run(5_000);
+
+        world.transmitted.clear();
+        world.run(10_000);
+        assertThat(Set.copyOf(sent(ChangeMembers.class)))
+                .isNotEmpty()
+                .extracting(asked -> ((ChangeMembers) asked).group())
+                .doesNotHaveDuplicates();
     }
 
     @Test

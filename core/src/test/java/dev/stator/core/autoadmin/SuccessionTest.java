@@ -169,6 +169,7 @@ class SuccessionTest {
     void nobodyIsGivenItemsWhoIsAway() {
         present = new ArrayList<>(awaiting(C1, C2));
         awayForLong.addAll(List.of(C1, C2));
+        assertThat(next()).isEqualTo(awaiting(C1, C3));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C3));
     }
 
@@ -282,5 +283,13 @@ class SuccessionTest {
         present = List.of(storing(A), storing(B));
 
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
+    }
+
+    @Test
+    void aStandInComesBeforeAMemberThatIsBack() {
+        present = awaiting(C1, C2);
+        away.add(B);
+
+        assertThat(next()).contains(new Member(B2, Role.LOG), new Member(C2, Role.LOG));
     }
 }
