@@ -92,7 +92,11 @@ abstract class CalmCluster {
      * @param latecomers machines that may join
      */
     CalmCluster(int nodes, int latecomers) {
-        simulation = new Simulation(1, new Trace(0, _ -> {}));
+        this(nodes, latecomers, 1);
+    }
+
+    CalmCluster(int nodes, int latecomers, long seed) {
+        simulation = new Simulation(seed, new Trace(0, _ -> {}));
         cluster =
                 new SimulatedCluster(
                         simulation,

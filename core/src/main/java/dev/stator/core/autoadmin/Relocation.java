@@ -381,9 +381,10 @@ final class Relocation {
                         .allMatch(i -> {
                             Member one = known.get(i);
                             Member other = wanted.get(i);
-                            return nodes.contains(one.node()) || nodes.contains(other.node())
-                                    ? one.equals(other)
-                                    : one.role() == other.role() && presence.mayTake(one.node());
+                            if (nodes.contains(one.node()) || nodes.contains(other.node())) {
+                                return one.equals(other);
+                            }
+                            return one.role() == other.role() && presence.mayTake(one.node());
                         });
     }
 
