@@ -202,6 +202,27 @@ class JointConfigurationTest extends OneMember {
         assertThat(member.takeSent(C, GroupMessage.Readmission.class)).isEmpty();
     }
 
+    /** It may have campaigned since, and nobody has asked it. */
+    @Test
+    void whoIsAwaitedGetsItsVoteBackWhenItHasConfirmedThatItHasNone() {
+        Ballot ballot = exchangeBoth();
+        List<Member> voting = member.group.configuration().successors();
+        List<Member> awaiting = List.of(storing(A), storing(D), new Member(E, Member.Role.ABSENT));
+        for (long lsn = 2; lsn <= 5; lsn++) {
+            member.receive(B, confirmed(ballot, lsn));
+            member.receive(D, confirmed(ballot, lsn));
+            member.group.changeMembers(awaiting, now);
+        }
+        assertThat(member.group.configuration().members()).isEqualTo(awaiting);
+
+        member.group.changeMembers(voting, now);
+        assertThat(member.group.configuration().successors()).isEmpty();
+
+        member.receive(E, confirmed(ballot, 5));
+        member.group.changeMembers(voting, now);
+        assertThat(member.group.configuration().successors()).isEqualTo(voting);
+    }
+
     private static final Member AWAITED = new Member(C, Member.Role.ABSENT);
     private static final List<Member> WITH_STAND_IN =
             List.of(storing(A), storing(B), new Member(D, Member.Role.LOG), AWAITED);
