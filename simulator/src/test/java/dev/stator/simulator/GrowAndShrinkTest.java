@@ -93,8 +93,6 @@ class GrowAndShrinkTest {
         for (SimulatedNode node : founders) {
             busy.administer(new AdminRequest.DrainNode(node.name(), true));
             busy.writeUntil(node.name() + " has no replica", () -> node.replicas().isEmpty());
-            // A removal ends a simulated node like a crash, so no route may lead there any more.
-            busy.writeEachItemByEachRouter();
             busy.administer(new AdminRequest.RemoveNode(node.name()));
             busy.writeUntil(node.name() + " has left", () -> !busy.cluster.nodes().contains(node));
         }

@@ -168,7 +168,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private @Nullable NodeId nextTarget(PartitionRoute current) {
         NodeId suspect = null;
         for (NodeId candidate : candidates(current)) {
-            if (asked.contains(candidate)) {
+            if (asked.contains(candidate) || !core.isStorageNode(candidate)) {
                 continue;
             }
             if (core.storageHealth().mayTry(candidate, core.nowNanos())) {

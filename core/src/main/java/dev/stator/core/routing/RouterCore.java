@@ -12,13 +12,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** What the requests of one router share. */
 final class RouterCore {
     private RouterPlace place;
     private List<ClusterNode> storageNodes;
+    private Set<NodeId> storageNodeIds;
     private final Deque<Envelope> unsent = new ArrayDeque<>();
     private final Agenda agenda = new Agenda();
     private final Backoff backoff;
@@ -32,6 +35,7 @@ final class RouterCore {
     RouterCore(RouterPlace place, RouterLimits limits, long seed) {
         this.place = place;
         this.storageNodes = NodeList.with(NodeRole.STORAGE, place.nodes());
+        this.storageNodeIds = idsOf(storageNodes);
         CallIds ids = new CallIds(seed);
         long suspicionNanos = TimeUnit.MILLISECONDS.toNanos(limits.suspicionMillis());
         backoff = new Backoff(seed);
@@ -46,7 +50,12 @@ final class RouterCore {
     void become(RouterPlace present) {
         place = present;
         storageNodes = NodeList.with(NodeRole.STORAGE, present.nodes());
+        storageNodeIds = idsOf(storageNodes);
         directory.become(present);
+    }
+
+    private static Set<NodeId> idsOf(List<ClusterNode> nodes) {
+        return nodes.stream().map(ClusterNode::node).collect(Collectors.toUnmodifiableSet());
     }
 
     Address self() {
@@ -56,6 +65,11 @@ final class RouterCore {
     /** Those that store items, and lead groups: the nearest first. */
     List<ClusterNode> storageNodes() {
         return storageNodes;
+    }
+
+    /** A route that was not used for a while may name a node that has left the cluster since. */
+    boolean isStorageNode(NodeId node) {
+        return storageNodeIds.contains(node);
     }
 
     Agenda agenda() {
