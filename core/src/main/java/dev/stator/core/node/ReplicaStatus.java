@@ -19,6 +19,7 @@ import java.util.SequencedMap;
  * @param leaderBallot NONE where it knows no leader
  * @param configuration the members, as far as it knows
  * @param whole it has its items; else they are on their way from the leader
+ * @param damaged it knows of damage in its items that is not repaired yet
  * @param indexLags how far each global secondary index is behind this partition, by the identity of
  *     the index; known where it leads
  * @param expired known where it leads
@@ -37,6 +38,7 @@ public record ReplicaStatus(
         Configuration configuration,
         boolean stopped,
         boolean whole,
+        boolean damaged,
         SequencedMap<TableId, Propagator.Lag> indexLags,
         ExpiredItems expired,
         SequencedMap<NodeId, Long> missingEntries,
@@ -55,6 +57,7 @@ public record ReplicaStatus(
                 group.configuration(),
                 replica.stopped(),
                 replica.isUsable(),
+                replica.storage().isDamaged(),
                 replica.indexes().lags(),
                 replica.partition().expiredItems(),
                 group.missingEntries(),

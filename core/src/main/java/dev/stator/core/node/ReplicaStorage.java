@@ -57,6 +57,8 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
 
     private Heat heat;
 
+    private boolean isDamaged;
+
     /** Whether the change log was given entries of the group in this run of the node. */
     private boolean hasLogged;
 
@@ -126,6 +128,10 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
 
     boolean hasItems() {
         return !isVoid;
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
     }
 
     SplitMessage.Verdict heat() {
@@ -236,6 +242,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
             return false;
         }
         isVoid = false;
+        isDamaged = false;
         partition = new Partition(descriptor, this, shard.itemCache(id()), lsn, encodedState);
         PartitionState state = PartitionState.decode(encodedState);
         holds(lsn, state.appliedBallot());
@@ -460,6 +467,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     @Override
     public void damaged(String detail) {
         if (!isVoid) {
+            isDamaged = true;
             note(new Defect("damaged content in the store: " + detail, true));
         }
     }
