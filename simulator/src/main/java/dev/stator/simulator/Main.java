@@ -43,10 +43,10 @@ import picocli.CommandLine.Spec;
             "  stator-simulator --seeds 1..200             the verdicts of two hundred",
             "  stator-simulator --minutes 10               seed after seed, for ten minutes",
             "  stator-simulator --minutes 120 --jobs 2 --every-event",
-            "                                              the long run of docs/verification.md",
+            "                                              the long run of docs/internals/simulation.md",
             "  stator-simulator --seed 1 --faults crash,partition",
             "  stator-simulator --seed 1 --nodes 50 --partitions 10000 --clients 50",
-            "                                              the large cluster of docs/scale.md",
+            "                                              the large cluster of docs/internals/scale.md",
             "  stator-simulator --seeds 1..5 --plant ACKNOWLEDGE_BEFORE_SYNC"
         })
 public final class Main implements Callable<Integer> {

@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holds docs/configuration.md against the program: flags, keys, variables and exit codes. */
+/** Holds the manual against the program: flags, keys, variables and exit codes. */
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/operate/configuration.md");
     private static final Pattern FLAG = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+");
     private static final Pattern VARIABLE = Pattern.compile("\\bSTATOR_[A-Z_]+");
     private static final Pattern CODED = Pattern.compile("`([^`]+)`");
@@ -71,14 +71,31 @@ class ConfigurationPageTest {
                     documented.add(row.getFirst().replace("`", "").split(" ", 2)[0]);
                 }
             }
-            Set<String> there = new TreeSet<>();
-            Matcher flags = FLAG.matcher(help(command));
-            while (flags.find()) {
-                there.add(flags.group());
-            }
+            Set<String> there = flags(help(command));
             there.removeAll(OF_ALL_COMMANDS);
             assertThat(documented).as(command).isEqualTo(there);
         }
+    }
+
+    @Test
+    void thePagesOfTheClientCommandsNameEveryFlag() throws IOException {
+        String connection = Files.readString(Path.of("../docs/use/commands.md"));
+        for (String command : List.of("import", "export", "bench", "tail")) {
+            String name = command.equals("tail") ? "streams" : command;
+            String page = Files.readString(Path.of("../docs/use", name + ".md"));
+            ByteArrayOutputStream help = new ByteArrayOutputStream();
+            PrintStream both = new PrintStream(help, true, StandardCharsets.UTF_8);
+            new ToolsCommand(both, both).execute(command, "--help");
+            Set<String> there = flags(help.toString(StandardCharsets.UTF_8));
+            there.removeAll(OF_ALL_COMMANDS);
+            assertThat(there).as(command).isNotEmpty().isSubsetOf(flags(connection + page));
+        }
+    }
+
+    private static Set<String> flags(String text) {
+        Set<String> flags = new TreeSet<>();
+        FLAG.matcher(text).results().forEach(flag -> flags.add(flag.group()));
+        return flags;
     }
 
     @Test

@@ -17,12 +17,12 @@ import java.util.SequencedMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds docs/differences.md against the service models and the server: what the page leaves out
+ * Holds docs/use/differences.md against the service models and the server: what the page leaves out
  * works. The resource lists every operation of both models, by its X-Amz-Target, with its
  * parameters.
  */
 class DifferencesTest {
-    private static final Path PAGE = Path.of("../docs/differences.md");
+    private static final Path PAGE = Path.of("../docs/use/differences.md");
     private static final String MODEL = "service-operations.txt";
     private static final String PARTIAL = "partial";
     private static final String NOT_YET = "not yet";

@@ -31,7 +31,7 @@ import tools.jackson.core.JsonGenerator;
 /**
  * The items of one table through one node, in the terms of the histories. Owned by one thread.
  *
- * <p>What an error says of a write is what docs/errors.md promises.
+ * <p>What an error says of a write is what docs/use/errors.md promises.
  */
 final class ItemApi implements AutoCloseable {
     static final String TABLE = "poweroff";

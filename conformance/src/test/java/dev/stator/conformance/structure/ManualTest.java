@@ -1,0 +1,142 @@
+package dev.stator.conformance.structure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the size and links of the manual's pages, and the names that they quote from the code. */
+class ManualTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path DOCS = ROOT.resolve("docs");
+    private static final int WORDS_MAX = 1_200;
+
+    /** A word has a letter or digit, so that the rules of tables do not count. */
+    private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]\\S*");
+
+    private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```.*?```");
+    private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)\\s]+)\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+    private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| ([^|]*)\\|");
+    private static final Pattern CODED = Pattern.compile("`([^`]+)`");
+    private static final Pattern JOINED_LITERALS = Pattern.compile("\"\\s*\\+\\s*\"");
+
+    @Test
+    void pagesForUsersAndOperatorsAreShort() throws IOException {
+        List<String> tooLong = new ArrayList<>();
+        for (Path page : files(".md", "docs/use", "docs/operate")) {
+            long words = WORD.matcher(Files.readString(page)).results().count();
+            if (words > WORDS_MAX) {
+                tooLong.add(words + " " + ROOT.relativize(page));
+            }
+        }
+        assertThat(tooLong).as("pages above %d words", WORDS_MAX).isEmpty();
+    }
+
+    @Test
+    void linksLeadToFilesAndHeadings() throws IOException {
+        List<Path> pages = files(".md", "docs", "spec/README.md");
+        try (Stream<Path> top = Files.list(ROOT)) {
+            top.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+        }
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages) {
+            for (String link : found(LINK, prose(page))) {
+                if (!resolves(page, link)) {
+                    broken.add(ROOT.relativize(page) + ": " + link);
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void theIndexListsEveryPage() throws IOException {
+        assertThat(files(".md", "docs/use", "docs/operate", "docs/internals"))
+                .map(page -> DOCS.relativize(page).toString())
+                .isSubsetOf(found(LINK, prose(DOCS.resolve("README.md"))));
+    }
+
+    @Test
+    void thePageOfPropertiesHasExactlyThoseOfTheCode() throws IOException {
+        Set<String> read = found(Pattern.compile("\"(stator\\.[\\w.]+)\""), mainSources());
+        read.remove("stator.yaml"); // This is the name of a file.
+        String page = prose(DOCS.resolve("operate/properties.md"));
+        assertThat(found(Pattern.compile("`-D(stator\\.[\\w.]+)`"), page)).isEqualTo(read);
+    }
+
+    @Test
+    void thePageOfMetricsHasExactlyThoseOfTheCode() throws IOException {
+        String page = prose(DOCS.resolve("operate/metrics.md"));
+        assertThat(found(Pattern.compile("`(stator_\\w+?)(?:_total)?[`{]"), page))
+                .isEqualTo(found(Pattern.compile("\"(stator_\\w+?)(?:_total)?\""), mainSources()));
+    }
+
+    /** The first column quotes messages, with an ellipsis for each part that varies. */
+    @Test
+    void troubleshootingQuotesMessagesOfTheCode() throws IOException {
+        String sources = JOINED_LITERALS.matcher(mainSources()).replaceAll("");
+        String page = prose(DOCS.resolve("operate/troubleshooting.md"));
+        Set<String> messages = found(CODED, String.join("\n", found(FIRST_CELL, page)));
+        assertThat(messages).isNotEmpty();
+        messages.removeIf(message ->
+                Stream.of(message.split("…", -1)).map(String::strip).allMatch(sources::contains));
+        assertThat(messages).as("messages that the code does not have").isEmpty();
+    }
+
+    private static boolean resolves(Path page, String link) throws IOException {
+        String[] parts = link.split("#", 2);
+        Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+        if (!Files.exists(target)) {
+            return false;
+        }
+        return parts.length == 1
+                || found(HEADING, prose(target)).stream()
+                        .map(ManualTest::anchor)
+                        .anyMatch(parts[1]::equals);
+    }
+
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", "").replace(' ', '-');
+    }
+
+    private static String prose(Path page) throws IOException {
+        return CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
+    }
+
+    private static Set<String> found(Pattern pattern, String text) {
+        Set<String> found = new TreeSet<>();
+        pattern.matcher(text).results().forEach(match -> found.add(match.group(1)));
+        return found;
+    }
+
+    private static String mainSources() throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (String module : List.of("replication", "core", "storage", "server", "tools")) {
+            for (Path file : files(".java", module + "/src/main")) {
+                all.append(Files.readString(file));
+            }
+        }
+        return all.toString();
+    }
+
+    private static List<Path> files(String ending, String... roots) throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (String root : roots) {
+            try (Stream<Path> all = Files.walk(ROOT.resolve(root))) {
+                all.filter(file -> file.toString().endsWith(ending)).sorted().forEach(files::add);
+            }
+        }
+        assertThat(files).isNotEmpty();
+        return files;
+    }
+}
