@@ -4,6 +4,8 @@ import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.json.ApiJson;
 import dev.stator.server.metrics.RequestMeter;
 import dev.stator.server.tls.TlsIdentity;
+import dev.stator.server.transport.SocketThreads;
+import dev.stator.server.transport.SocketTransport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -13,9 +15,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.IdentityHashMap;
@@ -32,32 +32,18 @@ public final class HttpServer implements AutoCloseable {
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
     private static final long THREADS_END_SECONDS = 5;
 
-    /** For an expression of 4 KiB that is nothing but parentheses, read by recursion. */
-    private static final long STACK_BYTES = 8L << 20;
-
     private final ServerContext context;
-    private final MultiThreadIoEventLoopGroup group;
+    private final Optional<MultiThreadIoEventLoopGroup> ownThreads;
     private final IdentityHashMap<EventLoop, LoopContext> loops;
     private final Listeners listeners;
 
-    private static final class Threads extends DefaultThreadFactory {
-        private Threads() {
-            super("http");
-        }
-
-        @Override
-        protected Thread newThread(Runnable task, String name) {
-            return new FastThreadLocalThread(threadGroup, task, name, STACK_BYTES);
-        }
-    }
-
     private HttpServer(
             ServerContext context,
-            MultiThreadIoEventLoopGroup group,
+            Optional<MultiThreadIoEventLoopGroup> ownThreads,
             IdentityHashMap<EventLoop, LoopContext> loops,
             Listeners listeners) {
         this.context = context;
-        this.group = group;
+        this.ownThreads = ownThreads;
         this.loops = loops;
         this.listeners = listeners;
     }
@@ -85,6 +71,20 @@ public final class HttpServer implements AutoCloseable {
             SigV4Verifier verifier,
             ApiHandler handler)
             throws IOException {
+        return start(config, tls, verifier, handler, Optional.empty());
+    }
+
+    /**
+     * The same on threads that have other work besides, if any are given. These go on when the
+     * server is closed, and connections that are left end with them.
+     */
+    public static HttpServer start(
+            HttpServerConfig config,
+            Optional<TlsIdentity> tls,
+            SigV4Verifier verifier,
+            ApiHandler handler,
+            Optional<MultiThreadIoEventLoopGroup> sharedThreads)
+            throws IOException {
         ApiJson json = new ApiJson();
         HttpResponses responses = new HttpResponses(json, config.region());
         ServerContext context =
@@ -96,10 +96,10 @@ public final class HttpServer implements AutoCloseable {
                         responses,
                         new BufferBudget(config.limits().bufferedBytes()),
                         new ConnectionCount(config.limits().connections()));
-        SocketTransport transport = SocketTransport.best();
         MultiThreadIoEventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        config.eventLoops(), new Threads(), transport.ioHandler());
+                sharedThreads.orElseGet(() -> SocketThreads.start("http", config.eventLoops()));
+        Optional<MultiThreadIoEventLoopGroup> own =
+                sharedThreads.isEmpty() ? Optional.of(group) : Optional.empty();
         IdentityHashMap<EventLoop, LoopContext> loops = new IdentityHashMap<>();
         for (EventExecutor executor : group) {
             EventLoop eventLoop = (EventLoop) executor;
@@ -108,9 +108,9 @@ public final class HttpServer implements AutoCloseable {
             loops.put(eventLoop, loop);
         }
         try {
-            return new HttpServer(context, group, loops, listen(context, group, loops, transport));
+            return new HttpServer(context, own, loops, listen(context, group, loops));
         } catch (IOException failed) {
-            var _ = group.shutdownGracefully(0, THREADS_END_SECONDS, TimeUnit.SECONDS);
+            own.ifPresent(HttpServer::end);
             throw failed;
         }
     }
@@ -118,14 +118,13 @@ public final class HttpServer implements AutoCloseable {
     private static Listeners listen(
             ServerContext context,
             MultiThreadIoEventLoopGroup group,
-            IdentityHashMap<EventLoop, LoopContext> loops,
-            SocketTransport transport)
+            IdentityHashMap<EventLoop, LoopContext> loops)
             throws IOException {
         HttpServerConfig config = context.config();
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(group)
-                        .channel(transport.serverChannel())
+                        .channel(SocketTransport.of(group).serverChannel())
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -194,7 +193,7 @@ public final class HttpServer implements AutoCloseable {
         return context.budget().usedBytes();
     }
 
-    /** The threads of the server, which end with {@link #close}. */
+    /** The threads of the server. */
     public List<EventLoop> eventLoops() {
         return List.copyOf(loops.keySet());
     }
@@ -221,10 +220,14 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** Finishes, closes the connections that are left, and ends the event loops. */
+    /** Finishes, and ends its own threads with the connections that are left. */
     @Override
     public void close() {
         finish();
-        group.shutdownGracefully(0, THREADS_END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        ownThreads.ifPresent(HttpServer::end);
+    }
+
+    private static void end(MultiThreadIoEventLoopGroup threads) {
+        threads.shutdownGracefully(0, THREADS_END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -10,9 +10,10 @@ import dev.stator.server.http.HttpServerConfig;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.RequestMeter;
-import dev.stator.server.runtime.HttpLoopHost;
 import dev.stator.server.runtime.LoopHost;
+import dev.stator.server.runtime.SocketLoopHost;
 import dev.stator.server.tls.TlsIdentity;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -34,8 +35,15 @@ final class ClientListener implements AutoCloseable {
         this.watches = watches;
     }
 
+    /**
+     * @param sharedThreads empty for threads of its own
+     */
     static ClientListener start(
-            Endpoint endpoint, ClientAccess access, MemoryBudget memory, ApiHandler handler)
+            Endpoint endpoint,
+            ClientAccess access,
+            MemoryBudget memory,
+            ApiHandler handler,
+            Optional<MultiThreadIoEventLoopGroup> sharedThreads)
             throws StartException {
         List<FileWatch> watches = new ArrayList<>();
         SigV4Verifier verifier = verifier(access, watches);
@@ -45,7 +53,7 @@ final class ClientListener implements AutoCloseable {
                 HttpServerConfig.on(endpoint.host(), endpoint.port(), loops, memory.requestBytes())
                         .forRegion(access.regionName());
         try {
-            HttpServer http = HttpServer.start(config, tls, verifier, handler);
+            HttpServer http = HttpServer.start(config, tls, verifier, handler, sharedThreads);
             watches.forEach(FileWatch::start);
             return new ClientListener(http, watches);
         } catch (IOException e) {
@@ -85,7 +93,7 @@ final class ClientListener implements AutoCloseable {
 
     /** The threads of HTTP, for other work besides; they end when this is closed. */
     List<LoopHost> threads() {
-        return http.eventLoops().stream().<LoopHost>map(HttpLoopHost::new).toList();
+        return http.eventLoops().stream().<LoopHost>map(SocketLoopHost::new).toList();
     }
 
     /** Lets the requests in work be answered, and takes no more. */

@@ -69,7 +69,9 @@ final class EmbeddedCluster implements RunningServer {
                             clock);
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
-            this.http = ClientListener.start(config.http(), config.access(), memory, handler);
+            this.http =
+                    ClientListener.start(
+                            config.http(), config.access(), memory, handler, Optional.empty());
             loader.join();
             this.nodes = new EmbeddedNodes(zones, genesis, shared(routers), this::allStopped);
             nodes.start();

@@ -26,8 +26,6 @@ import dev.stator.server.rpc.RpcServer;
 import dev.stator.server.rpc.RpcTransport;
 import dev.stator.server.rpc.WallClocks;
 import dev.stator.server.runtime.ClusterNews;
-import dev.stator.server.runtime.LoopHost;
-import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.MonotonicClock;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
@@ -35,11 +33,9 @@ import dev.stator.server.transport.Transport;
 import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -48,16 +44,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One node of a cluster of processes: this process. */
 final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
-
-    private static final int RPC_LOOPS = 1;
-    private static final long CLOSE_MILLIS_MAX = 2_000;
 
     private final NodeConfig config;
     private final int processors;
@@ -104,7 +96,8 @@ final class NodeProcess implements RunningServer {
 
     private ClientListener start() throws StartException, IOException, InterruptedException {
         NodeFiles files = openFiles();
-        MultiThreadIoEventLoopGroup group = startLoops();
+        NodeThreads threads = startThreads();
+        MultiThreadIoEventLoopGroup group = threads.rpc();
         RpcServer rpc = listenForNodes(group);
         parts.push(rpc);
         ClusterFormation formation = formation(files, rpc, group);
@@ -150,8 +143,8 @@ final class NodeProcess implements RunningServer {
                         envelope -> sendOfRouter(envelope, transport),
                         () -> new MonotonicClock()::nanos);
         routers = Optional.of(own);
-        NodeRuntime runtime =
-                runtime(genesis, files, transport, own, new News(levels, transport, nodes, clocks));
+        News news = new News(levels, transport, nodes, clocks);
+        NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
         parts.push(runtime);
         parts.push(rpc::takeLast);
         parts.push(runtime::handOver);
@@ -163,11 +156,18 @@ final class NodeProcess implements RunningServer {
         runtime.start();
         ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
         parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
+        ClientListener server = listenForClients(own, runtime, threads);
+        tellMetrics(server, runtime, rpc);
+        return server;
+    }
+
+    private ClientListener listenForClients(Routers own, NodeRuntime runtime, NodeThreads threads)
+            throws StartException {
         RoleHandler handler = new RoleHandler(config.self(), own, runtime);
         ClientListener server =
-                ClientListener.start(config.self().http(), config.access(), memory, handler);
+                ClientListener.start(
+                        config.self().http(), config.access(), memory, handler, threads.http());
         parts.push(server);
-        tellMetrics(server, runtime, rpc);
         return server;
     }
 
@@ -183,7 +183,12 @@ final class NodeProcess implements RunningServer {
     }
 
     private NodeRuntime runtime(
-            Genesis genesis, NodeFiles files, Transport transport, Routers own, ClusterNews news)
+            Genesis genesis,
+            NodeFiles files,
+            Transport transport,
+            Routers own,
+            ClusterNews news,
+            NodeThreads threads)
             throws IOException {
         return new NodeRuntime(
                 new NodePlan(
@@ -198,24 +203,8 @@ final class NodeProcess implements RunningServer {
                         .with(news),
                 files,
                 transport,
-                threads(ShardCount.ofNode(genesis)),
+                threads.ofLoops(),
                 this::nodeFailed);
-    }
-
-    /** Shards beyond half of the processors would only take turns, and so they share threads. */
-    private Function<String, LoopHost> threads(int shards) {
-        List<LoopHost> ofShards = new ArrayList<>();
-        int count = Math.clamp(processors / 2, 1, shards);
-        return loop -> {
-            if (loop.equals(NodeRuntime.CONTROL_LOOP)) {
-                return new LoopThread(config.name() + "-" + loop);
-            }
-            ofShards.add(
-                    ofShards.size() < count
-                            ? new LoopThread(config.name() + "-" + loop)
-                            : ofShards.get(ofShards.size() % count));
-            return ofShards.getLast();
-        };
     }
 
     private void tellMetrics(ClientListener server, NodeRuntime runtime, RpcServer rpc)
@@ -258,13 +247,10 @@ final class NodeProcess implements RunningServer {
     private Optional<JoinMessage.Welcome> fillReplacedDisk()
             throws StartException, IOException, InterruptedException {
         FileDisk.createDirectories(config.self().dataDir());
-        MultiThreadIoEventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(RPC_LOOPS, NioIoHandler.newFactory());
-        try (RpcServer rpc = listenForNodes(group)) {
-            return new DiskReplacement(config, new HelloSender(group, security.tls())).run(rpc);
-        } finally {
-            group.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                    .syncUninterruptibly();
+        try (NodeThreads forNow = new NodeThreads(config.name(), processors);
+                RpcServer rpc = listenForNodes(forNow.rpc())) {
+            HelloSender hellos = new HelloSender(forNow.rpc(), security.tls());
+            return new DiskReplacement(config, hellos).run(rpc);
         }
     }
 
@@ -279,19 +265,16 @@ final class NodeProcess implements RunningServer {
         node.ifPresent(runtime -> runtime.know(nodes));
     }
 
-    /** The loops of the connections between nodes. */
-    private MultiThreadIoEventLoopGroup startLoops() {
-        MultiThreadIoEventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(RPC_LOOPS, NioIoHandler.newFactory());
-        parts.push(() ->
-                group.shutdownGracefully(0, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                        .syncUninterruptibly());
-        group.scheduleWithFixedDelay(
-                silentNodes::tick,
-                SilentNodes.TICK_MILLIS,
-                SilentNodes.TICK_MILLIS,
-                TimeUnit.MILLISECONDS);
-        return group;
+    private NodeThreads startThreads() {
+        NodeThreads threads = new NodeThreads(config.name(), processors);
+        parts.push(threads);
+        threads.rpc()
+                .scheduleWithFixedDelay(
+                        silentNodes::tick,
+                        SilentNodes.TICK_MILLIS,
+                        SilentNodes.TICK_MILLIS,
+                        TimeUnit.MILLISECONDS);
+        return threads;
     }
 
     /**

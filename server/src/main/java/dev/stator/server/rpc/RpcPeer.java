@@ -4,6 +4,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.rpc.Frames.Frame;
+import dev.stator.server.transport.SocketTransport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -15,7 +16,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -247,7 +247,7 @@ final class RpcPeer {
         ChannelFuture attempt =
                 new Bootstrap()
                         .group(loop)
-                        .channel(NioSocketChannel.class)
+                        .channel(SocketTransport.of(loop).clientChannel())
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, SOCKET_BYTES)

@@ -9,6 +9,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.server.formation.Hello;
 import dev.stator.server.rpc.Frames.BadFrameException;
 import dev.stator.server.rpc.Frames.Frame;
+import dev.stator.server.transport.SocketTransport;
 import dev.stator.storage.identity.RunHistory;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +20,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -102,7 +102,7 @@ public final class RpcServer implements AutoCloseable {
         ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(io.group())
-                        .channel(NioServerSocketChannel.class)
+                        .channel(SocketTransport.of(io.group()).serverChannel())
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childHandler(

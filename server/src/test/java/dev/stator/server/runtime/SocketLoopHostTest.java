@@ -9,12 +9,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What event loops promise, they promise on a thread of HTTP as well. */
-class HttpLoopHostTest extends EventLoopTest {
+class SocketLoopHostTest extends EventLoopTest {
     private final DefaultEventLoop http = new DefaultEventLoop();
 
     @Override
     LoopHost newThread() {
-        return new HttpLoopHost(http);
+        return new SocketLoopHost(http);
     }
 
     @AfterEach

@@ -9,16 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs event loops on a thread of HTTP, between its own work: a request that is routed, evaluated
- * and answered on one thread wakes nobody.
+ * Runs event loops on a thread that serves sockets, between its own work: a request that is routed,
+ * evaluated and answered on one thread wakes nobody.
  */
-public final class HttpLoopHost implements LoopHost {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpLoopHost.class);
+public final class SocketLoopHost implements LoopHost {
+    private static final Logger LOG = LoggerFactory.getLogger(SocketLoopHost.class);
 
     /** A question, its answer, what comes of that, and that there is nothing more. */
     private static final int TURNS_OF_A_TICK = 4;
 
-    private final io.netty.channel.EventLoop http;
+    private final io.netty.channel.EventLoop sockets;
     private final LoopRound loops = new LoopRound();
     private final Runnable turn = this::turn;
     private final AtomicBoolean turnScheduled = new AtomicBoolean();
@@ -28,8 +28,8 @@ public final class HttpLoopHost implements LoopHost {
 
     private long tickAtNanos;
 
-    public HttpLoopHost(io.netty.channel.EventLoop http) {
-        this.http = http;
+    public SocketLoopHost(io.netty.channel.EventLoop sockets) {
+        this.sockets = sockets;
     }
 
     @Override
@@ -47,7 +47,7 @@ public final class HttpLoopHost implements LoopHost {
 
     private void execute(Runnable task) {
         try {
-            http.execute(task);
+            sockets.execute(task);
         } catch (RejectedExecutionException ended) {
             LOG.debug("an event loop was woken after its thread had ended");
         }
@@ -55,7 +55,7 @@ public final class HttpLoopHost implements LoopHost {
 
     @Override
     public boolean isCurrent() {
-        return http.inEventLoop();
+        return sockets.inEventLoop();
     }
 
     private void turn() {
@@ -65,7 +65,7 @@ public final class HttpLoopHost implements LoopHost {
 
     private void goOn(long idleNanos) {
         if (idleNanos == 0) {
-            wake(); // HTTP may have something to do in between.
+            wake(); // The sockets may have something to do in between.
         } else if (!loops.isEmpty()) {
             scheduleTick(idleNanos);
         }
@@ -80,10 +80,10 @@ public final class HttpLoopHost implements LoopHost {
             tick.cancel(false);
         }
         tickAtNanos = atNanos;
-        tick = http.schedule(this::tick, idleNanos, TimeUnit.NANOSECONDS);
+        tick = sockets.schedule(this::tick, idleNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** What a tick begins is mostly messages between the loops: HTTP is asked after a few turns. */
+    /** What a tick begins is mostly messages between the loops: sockets wait a few turns. */
     private void tick() {
         tick = null;
         long idleNanos = loops.turn();
