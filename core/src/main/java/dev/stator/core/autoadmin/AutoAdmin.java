@@ -170,6 +170,15 @@ public final class AutoAdmin {
             return 1;
         }
 
+        /**
+         * Answers a question about the replicas of this node.
+         *
+         * @param reply only sends a message, so any thread may call it that may send
+         */
+        default void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
+            reply.accept(FeatureLevel.NO_HEALTH_YET);
+        }
+
         /** How full and how busy this node is. */
         default NodeUsage usage() {
             return NodeUsage.NONE;
@@ -377,7 +386,9 @@ public final class AutoAdmin {
     }
 
     private void call(AdminRequest request, Caller caller) {
-        if (tenure != null) {
+        if (request instanceof AdminRequest.ToEachNode own) {
+            surroundings.host().describe(own, caller);
+        } else if (tenure != null) {
             tenure.request(request, caller);
         } else {
             Optional<NodeId> leader = routes.find(GroupId.SYSTEM).map(GroupRoute::leader);

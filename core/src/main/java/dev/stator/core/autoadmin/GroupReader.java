@@ -7,7 +7,10 @@ import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -17,7 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Tells operators of groups and their members. */
+/**
+ * Lists the groups that the cluster is to have, with their leaders and members as they were last
+ * reported. Reports may be minutes old: the router asks the nodes what is true at present.
+ */
 final class GroupReader {
     static final int LIMIT_MAX = 1_000;
 
@@ -35,9 +41,11 @@ final class GroupReader {
             groups.put(GroupId.SYSTEM, report(GroupId.SYSTEM, "", List.of()));
         }
         for (TableRecord record : tenure.records().all()) {
-            for (PartitionDescriptor partition : record.table().allPartitions()) {
+            for (PartitionDescriptor partition : staying(record)) {
                 GroupId group = new GroupId(partition.groupId());
-                if (group.compareTo(after) > 0) {
+                boolean isFull = groups.size() > limit;
+                if (group.compareTo(after) > 0
+                        && (!isFull || group.compareTo(groups.lastKey()) < 0)) {
                     groups.put(group, report(group, record.table().name(), Members.of(partition)));
                 }
                 if (groups.size() > limit + 1) {
@@ -48,6 +56,20 @@ final class GroupReader {
         boolean more = groups.size() > limit;
         List<GroupReport> page = new ArrayList<>(groups.values());
         return new AdminResponse.Groups(more ? page.subList(0, limit) : page, more);
+    }
+
+    /** Returns the partitions of a table and its indexes, without those that are being deleted. */
+    private static List<PartitionDescriptor> staying(TableRecord record) {
+        if (record.status() == TableStatus.DELETING) {
+            return List.of();
+        }
+        List<PartitionDescriptor> staying = new ArrayList<>(record.table().partitions());
+        for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
+            if (index.state().status() != IndexStatus.DELETING) {
+                staying.addAll(index.placement().partitions());
+            }
+        }
+        return staying;
     }
 
     /**

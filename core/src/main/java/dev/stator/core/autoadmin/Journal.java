@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.ClusterEvent;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
@@ -17,6 +18,9 @@ final class Journal {
     /** Groups that an event names; the others are counted. */
     private static final int NAMED_GROUPS_MAX = 10;
 
+    /** Of an event that a node has sent; the rest is cut. */
+    private static final int TEXT_LENGTH_MAX = 1_000;
+
     private final Tenure tenure;
     private final List<ClusterEvent> unwritten = new ArrayList<>();
     private final GatheredGroups<String> gathered = new GatheredGroups<>();
@@ -28,6 +32,12 @@ final class Journal {
 
     void note(String text) {
         note(text, tenure.nowNanos());
+    }
+
+    /** Notes an event that a node has sent, and returns the answer for that node. */
+    AdminResponse noteOfNode(String text) {
+        note(text.length() > TEXT_LENGTH_MAX ? text.substring(0, TEXT_LENGTH_MAX) + "..." : text);
+        return new AdminResponse.Events(List.of(unwritten.getLast()));
     }
 
     private void note(String text, long sinceNanos) {

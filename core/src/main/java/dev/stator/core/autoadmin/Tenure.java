@@ -490,6 +490,10 @@ final class Tenure {
                     answerSafely(() -> new PartitionReader(this).list(list.after()), reply);
             case AdminRequest.ListEvents _ ->
                     answerSafely(() -> new AdminResponse.Events(records.events().events()), reply);
+            case AdminRequest.NoteEvent(String text) ->
+                    answerSafely(() -> journal.noteOfNode(text), reply);
+            case AdminRequest.ToEachNode own ->
+                    throw new IllegalArgumentException("not for a tenure: " + own);
             case AdminRequest.DrainNode drain -> submit(new DrainTask(this, drain, reply), reply);
             case AdminRequest.AddNode add -> submit(new AddNodeTask(this, add, reply), reply);
             case AdminRequest.RemoveNode remove ->

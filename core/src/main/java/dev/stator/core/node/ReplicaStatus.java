@@ -3,6 +3,7 @@ package dev.stator.core.node;
 import dev.stator.core.changes.Propagator;
 import dev.stator.core.partition.ExpiredItems;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ReplicaReport;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Ballot;
@@ -10,6 +11,8 @@ import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
+import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
@@ -44,6 +47,32 @@ public record ReplicaStatus(
         SequencedMap<NodeId, Long> missingEntries,
         ReplicaDescriptor origin,
         SplitMessage.Verdict heat) {
+    /** Returns what the replica has of its items. */
+    public ReplicaReport.Content content() {
+        if (stopped) {
+            return ReplicaReport.Content.STOPPED;
+        }
+        if (damaged) {
+            return ReplicaReport.Content.DAMAGED;
+        }
+        return whole ? ReplicaReport.Content.WHOLE : ReplicaReport.Content.INCOMPLETE;
+    }
+
+    /** Returns what the node tells a router that asks for this replica. */
+    public ReplicaReport report() {
+        Optional<ReplicaReport.Leading> leading = Optional.empty();
+        if (serves) {
+            List<ReplicaReport.MemberLag> members =
+                    configuration.all().stream()
+                            .map(member ->
+                                    new ReplicaReport.MemberLag(
+                                            member, missingEntries.getOrDefault(member.node(), 0L)))
+                            .toList();
+            leading = Optional.of(new ReplicaReport.Leading(committedLsn, lastLsn, members));
+        }
+        return new ReplicaReport(group, content(), leaderBallot, leading);
+    }
+
     static ReplicaStatus of(HostedReplica replica) {
         ReplicationGroup group = replica.group();
         return new ReplicaStatus(

@@ -115,7 +115,7 @@ public final class Operations {
             case DescribeTableRequest describe -> DescribeTableOperation.start(describe, context);
             case UpdateTableRequest update -> UpdateTableOperation.start(update, context);
             case DeleteTableRequest delete -> DeleteTableOperation.start(delete, context);
-            case ListNodesRequest _ -> NodeOperations.list(context);
+            case ListNodesRequest list -> NodeOperations.list(list, context);
             case ListPartitionsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);

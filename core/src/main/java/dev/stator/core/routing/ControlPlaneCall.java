@@ -46,6 +46,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
                     AdminRequest.ListGroups _,
                     AdminRequest.ListPartitions _,
                     AdminRequest.ListNodes _,
+                    AdminRequest.ToEachNode _,
                     AdminRequest.ListTables _ ->
                     true;
             case AdminRequest.ChangePolicy _,
@@ -55,6 +56,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
                     AdminRequest.DeleteTable _,
                     AdminRequest.AddNode _,
                     AdminRequest.DrainNode _,
+                    AdminRequest.NoteEvent _,
                     AdminRequest.RemoveNode _,
                     AdminRequest.ReplaceNode _,
                     AdminRequest.UpdateTable _ ->

@@ -229,6 +229,20 @@ final class RequestRun implements OperationContext {
     }
 
     @Override
+    public void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then) {
+        Answer<List<NodeAnswer>> answer = new Answer<>(then);
+        NodePoll poll = new NodePoll(core, router.place().nodes(), answer);
+        if (ask(poll, answer)) {
+            poll.start(request);
+        }
+    }
+
+    @Override
+    public void after(long nanos, Runnable then) {
+        core.agenda().after(nanos, () -> step(then));
+    }
+
+    @Override
     public void answer(ApiResponse response) {
         if (end()) {
             arrival.requester().answer(response);

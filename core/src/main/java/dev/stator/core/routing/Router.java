@@ -182,8 +182,11 @@ public final class Router {
                 }
             }
             case AdminAnswer(long callId, var response) -> {
-                if (core.endAttempt(callId).orElse(null) instanceof ControlPlaneCall call) {
+                Attempts.Owner owner = core.endAttempt(callId).orElse(null);
+                if (owner instanceof ControlPlaneCall call) {
                     call.answered(from, response);
+                } else if (owner instanceof NodePoll poll) {
+                    poll.answered(from, response);
                 }
             }
             case TableFound answer -> core.directory().receive(from, answer);

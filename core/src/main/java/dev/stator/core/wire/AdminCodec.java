@@ -42,6 +42,9 @@ final class AdminCodec {
     private static final int CHANGE_STREAM_TAGS = 21;
     private static final int DESCRIBE_STREAM_POLICY = 22;
     private static final int CHANGE_STREAM_POLICY = 23;
+    private static final int COUNT_REPLICAS = 24;
+    private static final int DESCRIBE_REPLICAS = 25;
+    private static final int NOTE_EVENT = 26;
 
     private static final int CHANGE_CAPACITY = 1;
     private static final int CHANGE_DELETION_PROTECTION = 2;
@@ -74,6 +77,8 @@ final class AdminCodec {
     private static final int PARTITIONS = 15;
     private static final int NAMED_STREAM = 16;
     private static final int TAGS = 17;
+    private static final int REPLICA_COUNTS = 18;
+    private static final int REPLICAS = 19;
 
     private static final EnumCode<BillingMode> BILLING_MODES =
             EnumCode.of(List.of(BillingMode.PROVISIONED, BillingMode.PAY_PER_REQUEST));
@@ -269,6 +274,12 @@ final class AdminCodec {
                     DESCRIBE_STREAM_POLICY,
                     CHANGE_STREAM_POLICY ->
                     readAboutStreamResource(kind, reader);
+            default -> readAboutNodes(kind, reader);
+        };
+    }
+
+    private static AdminRequest readAboutNodes(int kind, BinaryReader reader) {
+        return switch (kind) {
             case LIST_NODES -> new AdminRequest.ListNodes();
             case LIST_GROUPS ->
                     new AdminRequest.ListGroups(reader.readVarint(), reader.readVarint32());
@@ -279,6 +290,11 @@ final class AdminCodec {
             case ADD_NODE -> new AdminRequest.AddNode(NodeFields.readNode(reader));
             case REPLACE_NODE -> new AdminRequest.ReplaceNode(reader.readString());
             case REMOVE_NODE -> new AdminRequest.RemoveNode(reader.readString());
+            case COUNT_REPLICAS -> new AdminRequest.CountReplicas();
+            case DESCRIBE_REPLICAS ->
+                    new AdminRequest.DescribeReplicas(
+                            Fields.readList(reader, 1, Fields::readGroup));
+            case NOTE_EVENT -> new AdminRequest.NoteEvent(reader.readString());
             default -> throw Fields.unknown("kind of admin request", kind);
         };
     }
@@ -296,6 +312,15 @@ final class AdminCodec {
                 writer.writeVarint(after);
             }
             case AdminRequest.ListEvents _ -> writer.writeByte(LIST_EVENTS);
+            case AdminRequest.CountReplicas _ -> writer.writeByte(COUNT_REPLICAS);
+            case AdminRequest.DescribeReplicas(var groups) -> {
+                writer.writeByte(DESCRIBE_REPLICAS);
+                Fields.writeList(writer, groups, Fields::writeGroup);
+            }
+            case AdminRequest.NoteEvent(var text) -> {
+                writer.writeByte(NOTE_EVENT);
+                writer.writeString(text);
+            }
             case AdminRequest.DrainNode(var name, boolean leaves) -> {
                 writer.writeByte(DRAIN_NODE);
                 writer.writeString(name);
@@ -482,6 +507,11 @@ final class AdminCodec {
                 writer.writeByte(EVENTS);
                 Fields.writeList(writer, events, NodeFields::write);
             }
+            case AdminResponse.ReplicaCounts counts -> writeCounts(writer, counts);
+            case AdminResponse.Replicas(var replicas) -> {
+                writer.writeByte(REPLICAS);
+                Fields.writeList(writer, replicas, ReplicaReport::write);
+            }
             case AdminResponse.NodeAdded(var nodes) -> {
                 writer.writeByte(NODE_ADDED);
                 NodeFields.write(writer, nodes);
@@ -495,6 +525,14 @@ final class AdminCodec {
                 Fields.writeOptional(writer, leader, Fields::writeNode);
             }
         }
+    }
+
+    private static void writeCounts(BinaryWriter writer, AdminResponse.ReplicaCounts counts) {
+        writer.writeByte(REPLICA_COUNTS);
+        writer.writeVarint(counts.replicas());
+        writer.writeVarint(counts.whole());
+        writer.writeVarint(counts.damaged());
+        writer.writeVarint(counts.leads());
     }
 
     private static void writeStream(BinaryWriter writer, StreamDescriptor stream) {
@@ -546,6 +584,15 @@ final class AdminCodec {
                     new AdminResponse.StreamNames(
                             Fields.readList(reader, 2, StreamFields::readName),
                             reader.readBoolean());
+            case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));
+            case NOT_LEADER ->
+                    new AdminResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));
+            default -> readOfNodes(kind, reader);
+        };
+    }
+
+    private static AdminResponse readOfNodes(int kind, BinaryReader reader) {
+        return switch (kind) {
             case NODES ->
                     new AdminResponse.Nodes(
                             Fields.readList(
@@ -571,9 +618,15 @@ final class AdminCodec {
                             Fields.readList(
                                     reader, NodeFields.EVENT_BYTES_MIN, NodeFields::readEvent));
             case NODE_ADDED -> new AdminResponse.NodeAdded(NodeFields.readNodes(reader));
-            case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));
-            case NOT_LEADER ->
-                    new AdminResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));
+            case REPLICA_COUNTS ->
+                    new AdminResponse.ReplicaCounts(
+                            reader.readVarint32(),
+                            reader.readVarint32(),
+                            reader.readVarint32(),
+                            reader.readVarint32());
+            case REPLICAS ->
+                    new AdminResponse.Replicas(
+                            Fields.readList(reader, ReplicaReport.BYTES_MIN, ReplicaReport::read));
             default -> throw Fields.unknown("kind of admin response", kind);
         };
     }

@@ -9,6 +9,7 @@ import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableClass;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.ThroughputLimits;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -90,6 +91,22 @@ public sealed interface AdminMessage extends Message {
 
         /** Asks what has become of nodes and groups lately. */
         record ListEvents() implements AboutNodes {}
+
+        /** Adds an event that only one node has seen to those of the cluster. */
+        record NoteEvent(String text) implements AboutNodes {}
+
+        /** A question that each node answers for itself, whether or not its auto-admin leads. */
+        sealed interface ToEachNode extends AboutNodes {}
+
+        /** Asks a node for the numbers of its replicas. */
+        record CountReplicas() implements ToEachNode {}
+
+        /** Asks a node for its replicas of these groups. */
+        record DescribeReplicas(List<GroupId> groups) implements ToEachNode {
+            public DescribeReplicas {
+                groups = List.copyOf(groups);
+            }
+        }
 
         /** What is asked about the nodes of the cluster. */
         sealed interface AboutNodes extends AdminRequest {}
@@ -307,6 +324,23 @@ public sealed interface AdminMessage extends Message {
         record Events(List<ClusterEvent> events) implements AdminResponse {
             public Events {
                 events = List.copyOf(events);
+            }
+        }
+
+        /**
+         * The replicas of one node.
+         *
+         * @param whole those that have all that their role needs: of a log replica, the log
+         * @param damaged those with damage, and those that have stopped
+         * @param leads those that lead and hold a lease
+         */
+        record ReplicaCounts(int replicas, int whole, int damaged, int leads)
+                implements AdminResponse {}
+
+        /** The replicas that a node has of the groups that it was asked for. */
+        record Replicas(List<ReplicaReport> replicas) implements AdminResponse {
+            public Replicas {
+                replicas = List.copyOf(replicas);
             }
         }
 

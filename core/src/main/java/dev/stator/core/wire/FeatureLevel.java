@@ -76,6 +76,9 @@ public final class FeatureLevel {
     /** Streams have tags and resource-based policies. */
     public static final int STREAM_RESOURCES = 9;
 
+    /** Each node tells of its replicas when it is asked, and adds to the cluster's events. */
+    public static final int HEALTH = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 
@@ -104,6 +107,11 @@ public final class FeatureLevel {
                     "Partitions cannot be listed before all nodes of the cluster run a version of Stator"
                             + " that splits them");
 
+    /** The answer in the place of a node that cannot be asked for its replicas. */
+    public static final AdminResponse NO_HEALTH_YET =
+            new AdminResponse.Failed(
+                    new ApiError.Validation("The node does not tell of its replicas"));
+
     /** A router that is told this asks for the whole stream; no client sees it. */
     public static final AdminResponse WHOLE_STREAMS_ONLY =
             new AdminResponse.Failed(
@@ -119,6 +127,10 @@ public final class FeatureLevel {
         if (message instanceof AdminCall(var _, AdminRequest.AboutStreamResource _)
                 || message instanceof AdminAnswer(var _, AdminResponse.Tags _)) {
             return STREAM_RESOURCES;
+        }
+        if (message instanceof AdminCall(var _, AdminRequest.ToEachNode _)
+                || message instanceof AdminCall(var _, AdminRequest.NoteEvent _)) {
+            return HEALTH;
         }
         return upToEight(message);
     }
@@ -256,6 +268,7 @@ public final class FeatureLevel {
                                     Messages.RESOURCE_NOT_FOUND + ": Stream not found"));
             case AdminRequest.AboutStreamResource _ ->
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
+            case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);

@@ -33,6 +33,11 @@ public record PartitionReport(
         return heat.group();
     }
 
+    /** Returns the same with another leader. */
+    public PartitionReport ledBy(String node) {
+        return new PartitionReport(owner, range, node, contents, heat, split);
+    }
+
     static void write(BinaryWriter writer, PartitionReport report) {
         writer.writeString(report.owner.accountId);
         writer.writeString(report.owner.table);

@@ -380,6 +380,16 @@ final class FakeCluster {
         }
 
         @Override
+        public void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then) {
+            throw new AssertionError("this cluster has no nodes");
+        }
+
+        @Override
+        public void after(long nanos, Runnable then) {
+            questions.add(then);
+        }
+
+        @Override
         public void answer(ApiResponse response) {
             end(new Ending.Answer(response));
         }

@@ -24,7 +24,7 @@ class FeatureLevelTest {
                             + " SplitDecided HostChild ListPartitions Moved",
                     "GroupsEnded PushSplits",
                     "Bundle AskLog LogTold ListEntries EntriesListed",
-                    "NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
+                    "CountReplicas DescribeReplicas NoteEvent NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

@@ -7,8 +7,6 @@ import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.ListPartitionsRequest;
 import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.wire.AdminMessage.ClusterEvent;
-import dev.stator.core.wire.AdminMessage.GroupReport;
-import dev.stator.core.wire.AdminMessage.MemberReport;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -63,17 +61,18 @@ final class GroupsCodec {
 
     static void write(GroupsResponse response, JsonGenerator out) {
         out.writeArrayPropertyStart("Groups");
-        for (GroupReport group : response.groups()) {
+        for (GroupsResponse.Group group : response.groups()) {
             out.writeStartObject();
             out.writeStringProperty("Group", Long.toUnsignedString(group.group()));
             out.writeStringProperty("Table", group.table());
             out.writeStringProperty("Leader", group.leader());
             out.writeArrayPropertyStart("Members");
-            for (MemberReport member : group.members()) {
+            for (GroupsResponse.Replica member : group.members()) {
                 out.writeStartObject();
                 out.writeStringProperty("Node", member.node());
                 out.writeStringProperty("Role", member.role().name());
                 out.writeNumberProperty("MissingEntries", member.missingEntries());
+                out.writeStringProperty("State", member.state().name());
                 out.writeEndObject();
             }
             out.writeEndArray();

@@ -18,12 +18,18 @@ final class NodesCodec {
     private NodesCodec() {}
 
     static ListNodesRequest readList(RequestReader in) {
+        boolean withoutControlPlane = false;
         in.beginRequest();
-        while (in.nextMember() != null) {
-            in.skip();
+        String member;
+        while ((member = in.nextMember()) != null) {
+            if (member.equals("WithoutControlPlane")) {
+                withoutControlPlane = Boolean.TRUE.equals(in.bool());
+            } else {
+                in.skip();
+            }
         }
         in.endRequest();
-        return new ListNodesRequest();
+        return new ListNodesRequest(withoutControlPlane);
     }
 
     static DrainNodeRequest readDrain(RequestReader in) {
@@ -90,9 +96,16 @@ final class NodesCodec {
                 out.writeStringProperty("Rack", node.rack());
             }
             node.usage().ifPresent(usage -> write(usage, out));
+            out.writeBooleanProperty("Answers", node.answers());
+            node.counts()
+                    .ifPresent(counts -> {
+                        out.writeNumberProperty("WholeReplicas", counts.whole());
+                        out.writeNumberProperty("DamagedReplicas", counts.damaged());
+                    });
             out.writeEndObject();
         }
         out.writeEndArray();
+        response.heardBy().ifPresent(node -> out.writeStringProperty("HeardBy", node));
     }
 
     private static void write(NodeUsage usage, JsonGenerator out) {

@@ -1,6 +1,7 @@
 package dev.stator.server.node;
 
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
@@ -17,12 +18,14 @@ import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
 import dev.stator.storage.store.RocksPartitionStore;
+import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -38,11 +41,13 @@ final class EmbeddedCluster implements RunningServer {
     private final IndexProgress indexes = new IndexProgress();
     private final LocalTransport transport = new LocalTransport();
     private final SharedClock clock = new SharedClock();
+    private final DefaultEventLoop watchLoop = new DefaultEventLoop();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Optional<String> stopReason = Optional.empty();
     private final ClientListener http;
     private final EmbeddedNodes nodes;
+    private final HealthWatch watch;
     private final Optional<MetricsEndpoint> metrics;
 
     EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
@@ -75,23 +80,41 @@ final class EmbeddedCluster implements RunningServer {
             loader.join();
             this.nodes = new EmbeddedNodes(zones, genesis, shared(routers), this::allStopped);
             nodes.start();
+            this.watch = watch(cluster, routers);
             this.metrics =
                     config.metrics().isPresent()
                             ? Optional.of(
                                     ProcessMetrics.listen(
                                             config.metrics().get(),
                                             http,
-                                            nodes.all(),
+                                            watch,
                                             List.copyOf(zones.lost().keySet()),
                                             all -> StoreMetrics.addTo(all, nodes.all(), memory)))
                             : Optional.empty();
             routers.awaitReadiness();
+            watch.start();
             seed(config, routers);
             handler.seeded();
         } catch (StartException | InterruptedException | RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    private HealthWatch watch(List<ClusterNode> cluster, Routers routers) {
+        NodeList all = new NodeList(0, cluster);
+        Hearing hearing =
+                new Hearing(
+                        () -> all,
+                        id ->
+                                nodes.all().stream()
+                                        .anyMatch(node ->
+                                                node.nodeId().equals(id) && node.isRunning()));
+        return new HealthWatch(
+                "this process",
+                nodes.all(),
+                hearing,
+                (request, then) -> routers.administer(watchLoop, request, then));
     }
 
     /** Before any client is served; what is half loaded is completed next time. */
@@ -183,6 +206,10 @@ final class EmbeddedCluster implements RunningServer {
         if (!closing.compareAndSet(false, true)) {
             return;
         }
+        if (watch != null) {
+            watch.close();
+        }
+        watchLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
         if (metrics != null) {
             metrics.ifPresent(MetricsEndpoint::close);
         }

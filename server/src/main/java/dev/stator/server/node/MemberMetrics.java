@@ -30,11 +30,11 @@ final class MemberMetrics {
     private MemberMetrics() {}
 
     /** What a node says of itself besides its replicas. */
-    record Node(NodeId id, NodeUsage usage, GroupChanges changes) {}
+    record Node(NodeId id, NodeUsage usage, GroupChanges changes, boolean hasReplacedDisk) {}
 
-    static void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
+    static void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes, Hearing hearing) {
         all.metricSnapshot(places(nodes));
-        all.metricSnapshot(lags(nodes));
+        all.metricSnapshot(lags(nodes, hearing));
         all.metricSnapshot(changes(nodes));
         all.metricSnapshot(heat(nodes));
         all.metricSnapshot(
@@ -46,9 +46,9 @@ final class MemberMetrics {
         all.metricSnapshot(
                 perNode(
                         "stator_members_absent",
-                        "Members that are awaited in the groups that a node leads.",
+                        "Members that are not heard, or have stand-ins, in the groups that a node leads.",
                         nodes,
-                        MemberMetrics::absentMembers));
+                        node -> absentMembers(node, hearing)));
         all.metricSnapshot(
                 perNode(
                         "stator_node_load",
@@ -98,7 +98,7 @@ final class MemberMetrics {
         return gauge.build();
     }
 
-    private static GaugeSnapshot lags(List<NodeStatus> nodes) {
+    private static GaugeSnapshot lags(List<NodeStatus> nodes, Hearing hearing) {
         GaugeSnapshot.Builder gauge =
                 gauge(
                         "stator_replica_lag_entries",
@@ -112,9 +112,11 @@ final class MemberMetrics {
             for (ClusterNode member : node.member().changes().nodes().nodes()) {
                 Long entries = missing.get(member.node());
                 if (entries != null) {
+                    // In idle groups the last word of a member that is gone would read as no lag.
+                    long atLeast = hearing.hears().test(member.node()) ? 0 : 1;
                     gauge.dataPoint(
                             point(
-                                    (double) entries,
+                                    (double) Math.max(entries, atLeast),
                                     Labels.of("node", node.name(), "member", member.name())));
                 }
             }
@@ -177,16 +179,18 @@ final class MemberMetrics {
                         .count();
     }
 
-    private static double absentMembers(NodeStatus node) {
+    private static double absentMembers(NodeStatus node, Hearing hearing) {
         return (double)
                 node.replicas().stream()
                         .filter(ReplicaStatus::leads)
                         .flatMap(replica -> replica.configuration().members().stream())
-                        .filter(member -> member.role() == Member.Role.ABSENT)
+                        .filter(member ->
+                                member.role() == Member.Role.ABSENT
+                                        || !hearing.hears().test(member.node()))
                         .count();
     }
 
-    private static GaugeSnapshot perNode(
+    static GaugeSnapshot perNode(
             String name, String help, List<NodeStatus> nodes, ToDoubleFunction<NodeStatus> of) {
         GaugeSnapshot.Builder gauge = gauge(name, help);
         for (NodeStatus node : nodes) {

@@ -157,7 +157,7 @@ final class NodeProcess implements RunningServer {
         ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
         parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
         ClientListener server = listenForClients(own, runtime, threads);
-        tellMetrics(server, runtime, rpc);
+        tellMetrics(server, runtime, rpc, watch(runtime, nodes, controlPlane));
         return server;
     }
 
@@ -207,14 +207,34 @@ final class NodeProcess implements RunningServer {
                 this::nodeFailed);
     }
 
-    private void tellMetrics(ClientListener server, NodeRuntime runtime, RpcServer rpc)
+    private HealthWatch watch(
+            NodeRuntime runtime,
+            KnownNodes nodes,
+            BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane) {
+        Hearing hearing =
+                new Hearing(
+                        nodes::present,
+                        other -> other.equals(runtime.nodeId()) || silentNodes.hears(other));
+        HealthWatch watch =
+                new HealthWatch(
+                        "node '%s'".formatted(config.name()),
+                        List.of(runtime),
+                        hearing,
+                        controlPlane);
+        parts.push(watch);
+        watch.start();
+        return watch;
+    }
+
+    private void tellMetrics(
+            ClientListener server, NodeRuntime runtime, RpcServer rpc, HealthWatch watch)
             throws StartException {
         if (config.metrics().isPresent()) {
             MetricsEndpoint endpoint =
                     ProcessMetrics.listen(
                             config.metrics().get(),
                             server,
-                            List.of(runtime),
+                            watch,
                             List.of(),
                             all -> {
                                 all.metricSnapshot(ProcessMetrics.roles(config.self()));

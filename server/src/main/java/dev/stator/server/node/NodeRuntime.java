@@ -112,6 +112,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final ChangeLog changes;
     private final Backlog backlog;
     private final Optional<FreeSpace> freeSpace;
+    private final boolean hasReplacedDisk;
     private final RecordLog log;
     private final StoreLoop storeLoop;
     private final StoreReaders readers;
@@ -148,6 +149,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
         files.lastGroupLost()
                 .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
+        this.hasReplacedDisk = files.lastGroupLost().isPresent();
         this.log = openLog();
         this.store = orClose(() -> files.openStore(plan.memory()), log);
         this.changes =
@@ -191,7 +193,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                         plan,
                         transport,
                         new EventLoop(threads.apply(CONTROL_LOOP), this::fail),
-                        UsageGauge.of(freeSpace, loops));
+                        UsageGauge.of(freeSpace, loops),
+                        shards);
     }
 
     private StorageShard.Setup shardSetup(int index) {
@@ -409,7 +412,10 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                             backlog.sizeBytes(),
                             shards.stream().mapToLong(ShardRunner::snapshotBytes).sum(),
                             new MemberMetrics.Node(
-                                    plan.self(), control.usage(), control.changes())));
+                                    plan.self(),
+                                    control.usage(),
+                                    control.changes(),
+                                    hasReplacedDisk)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

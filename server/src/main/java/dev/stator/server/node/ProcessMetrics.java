@@ -6,6 +6,7 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeEntry;
 import dev.stator.server.launch.StartException;
@@ -23,10 +24,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * What this process tells of itself, gathered when it is asked: shards and MemDS answer between
@@ -38,35 +41,37 @@ final class ProcessMetrics {
 
     private final ClientListener http;
     private final List<NodeRuntime> nodes;
+    private final HealthWatch watch;
     private final List<String> lostZones;
     private final Consumer<MetricSnapshots.Builder> others;
 
     private ProcessMetrics(
             ClientListener http,
-            List<NodeRuntime> nodes,
+            HealthWatch watch,
             List<String> lostZones,
             Consumer<MetricSnapshots.Builder> others) {
         this.http = http;
-        this.nodes = nodes;
+        this.nodes = watch.nodes();
+        this.watch = watch;
         this.lostZones = lostZones;
         this.others = others;
     }
 
     /**
-     * @param nodes as they are at each look: one may take the place of another
+     * @param watch has the nodes as they are at each look: one may take the place of another
      * @param lostZones whose directories are lost, so that no node of this process is there
      * @param others adds what only some processes have
      */
     static MetricsEndpoint listen(
             Endpoint endpoint,
             ClientListener http,
-            List<NodeRuntime> nodes,
+            HealthWatch watch,
             List<String> lostZones,
             Consumer<MetricSnapshots.Builder> others)
             throws StartException {
         try {
             return MetricsEndpoint.start(
-                    endpoint.resolve(), new ProcessMetrics(http, nodes, lostZones, others)::gather);
+                    endpoint.resolve(), new ProcessMetrics(http, watch, lostZones, others)::gather);
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);
         }
@@ -81,7 +86,11 @@ final class ProcessMetrics {
             ChangeLogStatus changes,
             long backlogBytes,
             long snapshotBytes,
-            MemberMetrics.Node member) {}
+            MemberMetrics.Node member) {
+        Set<GroupId> groups() {
+            return replicas.stream().map(ReplicaStatus::group).collect(Collectors.toSet());
+        }
+    }
 
     private MetricSnapshots gather() {
         List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
@@ -98,7 +107,8 @@ final class ProcessMetrics {
         addChangeLogs(all, told);
         addIndexes(all, told);
         ExpiryMetrics.addTo(all, told);
-        MemberMetrics.addTo(all, told);
+        MemberMetrics.addTo(all, told, watch.hearing());
+        HealthMetrics.addTo(all, told, watch);
         others.accept(all);
         JvmMetrics.addTo(all);
         return all.build();
@@ -143,21 +153,15 @@ final class ProcessMetrics {
         all.metricSnapshot(
                 perNode(
                         "stator_groups_led",
-                        "Replication groups that a node leads.",
+                        "Replication groups that a node leads, with a lease.",
                         nodes,
-                        replica -> replica.leads() ? 1 : 0));
+                        replica -> replica.serves() ? 1 : 0));
         all.metricSnapshot(
                 perNode(
                         "stator_replicas_stopped",
                         "Replicas that cannot go on by themselves; the log says why.",
                         nodes,
                         replica -> replica.stopped() ? 1 : 0));
-        all.metricSnapshot(
-                perNode(
-                        "stator_replicas_incomplete",
-                        "Replicas that wait for their items from the leader, or have stopped.",
-                        nodes,
-                        replica -> replica.whole() ? 0 : 1));
         all.metricSnapshot(
                 perNode(
                         "stator_log_entries_kept",

@@ -52,6 +52,12 @@ final class SilentNodes {
         return ticks != null && ticks.get() >= TICKS_UNTIL_SILENT;
     }
 
+    /** Whether the node has been heard within about a lease; from any thread. */
+    boolean hears(NodeId node) {
+        AtomicInteger ticks = silentTicks.get(node);
+        return ticks != null && ticks.get() < TICKS_UNTIL_LOST;
+    }
+
     /** Another {@link #TICK_MILLIS} have passed; from one thread. */
     void tick() {
         silentTicks.forEach((node, ticks) -> {

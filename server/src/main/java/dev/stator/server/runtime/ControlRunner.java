@@ -3,6 +3,8 @@ package dev.stator.server.runtime;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
@@ -35,7 +37,12 @@ public final class ControlRunner implements EventLoop.Owner {
     private final UsageGauge usage;
     private final GroupChanges changes;
 
-    public ControlRunner(NodePlan plan, Transport transport, EventLoop loop, UsageGauge usage) {
+    public ControlRunner(
+            NodePlan plan,
+            Transport transport,
+            EventLoop loop,
+            UsageGauge usage,
+            List<ShardRunner> shards) {
         this.loop = loop;
         this.usage = usage;
         this.incomingBytesMax = plan.memory().controlIncomingBytes();
@@ -51,15 +58,29 @@ public final class ControlRunner implements EventLoop.Owner {
                         AutoAdmin.Periods.of(plan.caches().routerCacheNanos())
                                 .withStreams(StreamProperties.periods()),
                         transport::send,
-                        new Host(plan.news(), usage, changes, plan.shardsOfEachTable()));
+                        new Host(
+                                plan.news(),
+                                usage,
+                                changes,
+                                new OwnReplicas(plan.self(), shards),
+                                plan.shardsOfEachTable()));
     }
 
     private record Host(
-            ClusterNews news, UsageGauge gauge, GroupChanges changes, int shardsOfEachTable)
+            ClusterNews news,
+            UsageGauge gauge,
+            GroupChanges changes,
+            OwnReplicas replicas,
+            int shardsOfEachTable)
             implements AutoAdmin.Host {
         @Override
         public NodeUsage usage() {
             return gauge.look();
+        }
+
+        @Override
+        public void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
+            replicas.describe(request, reply);
         }
 
         @Override

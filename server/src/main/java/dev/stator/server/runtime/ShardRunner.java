@@ -257,6 +257,17 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         return told;
     }
 
+    /** The same of those of these groups that the shard has. */
+    CompletableFuture<List<ReplicaStatus>> status(List<GroupId> groups) {
+        CompletableFuture<List<ReplicaStatus>> told = new CompletableFuture<>();
+        loop.execute(() ->
+                told.complete(
+                        groups.stream()
+                                .flatMap(group -> shard.status(group, loop.nowNanos()).stream())
+                                .toList()));
+        return told;
+    }
+
     public void close() {
         loop.close();
     }

@@ -65,6 +65,40 @@ class MetricsTest {
     }
 
     @Test
+    void aSurvivorClaimsNoLeadershipAndNoMemberWithoutLag() throws Exception {
+        EmbeddedConfig config =
+                new EmbeddedConfig(
+                        new Endpoint("127.0.0.1", 0),
+                        new DataLocation.InMemory(),
+                        ClientAccess.OPEN,
+                        Optional.of(new Endpoint("127.0.0.1", 0)));
+        try (EmbeddedCluster server = (EmbeddedCluster) new ClusterLauncher().start(config)) {
+            call(server, "CreateTable", CREATE);
+            await().untilAsserted(() ->
+                    assertThat(metrics(server))
+                            .contains(
+                                    "stator_quorum{node=\"node-a\"} 1.0",
+                                            "stator_replicas_leaderless{node=\"node-a\"} 0.0",
+                                    "stator_replicas_incomplete{node=\"node-a\"} 0.0",
+                                            "stator_members_absent{node=\"node-a\"} 0.0"));
+
+            server.nodes().stream()
+                    .filter(node -> !node.name().equals("node-a"))
+                    .forEach(node -> node.fail(new IOException("planted")));
+
+            await().untilAsserted(() ->
+                    assertThat(metrics(server))
+                            .contains(
+                                    "stator_groups_led{node=\"node-a\"} 0.0",
+                                    "stator_nodes_unheard{node=\"node-a\"} 2.0")
+                            .containsPattern("stator_replicas_leaderless\\{node=\"node-a\"} [1-9]")
+                            .containsPattern("stator_members_absent\\{node=\"node-a\"} [1-9]")
+                            .containsPattern(
+                                    "stator_replica_lag_entries\\{member=\"b\",node=\"node-a\"} [1-9]"));
+        }
+    }
+
+    @Test
     void requestsReplicasAndIndexesAreTold() throws Exception {
         EmbeddedConfig config =
                 new EmbeddedConfig(

@@ -88,6 +88,9 @@ public final class LevelChecker implements ShardWatch {
         return switch (message) {
             case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.AboutStreamResource _) ->
                     9;
+            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.ToEachNode _),
+                    AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.NoteEvent _) ->
+                    9;
             case MetadataMessage.FindGroup _,
                     MetadataMessage.GroupFound _,
                     MetadataMessage.CompareRoutes _,

@@ -1,11 +1,10 @@
 package dev.stator.tools.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.EventLines;
 import dev.stator.tools.report.GroupTable;
+import dev.stator.tools.report.Health;
 import dev.stator.tools.report.NodeTable;
 import dev.stator.tools.report.PartitionTable;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** {@code stator admin}: what operators ask of a cluster, by way of any of its nodes. */
 final class AdminCommand {
-    private static final String OPERATIONS = "StatorAdmin_20261221.";
+    private static final long WAIT_STEP_MILLIS = 500;
 
     private final PrintStream out;
     private final Map<String, String> environment;
@@ -35,6 +35,7 @@ final class AdminCommand {
                 CommandSpec.create()
                         .name("admin")
                         .mixinStandardHelpOptions(true)
+                        .addSubcommand("health", new HealthCheck().commandLine())
                         .addSubcommand("nodes", new Nodes().commandLine())
                         .addSubcommand("groups", new Groups().commandLine())
                         .addSubcommand("tables", new Tables().commandLine())
@@ -46,23 +47,19 @@ final class AdminCommand {
                         .addSubcommand("remove", new Remove().commandLine());
         spec.usageMessage()
                 .header(
-                        "Shows the nodes, groups and partitions of a cluster, and changes its nodes.",
+                        "Shows the health, nodes, groups and partitions of a cluster, and changes its nodes.",
                         "")
                 .synopsisSubcommandLabel("COMMAND")
                 .footer(
                         "",
                         "Examples:",
+                        "  stator admin health --wait 600",
                         "  stator admin nodes",
                         "  stator admin drain beta",
                         "",
                         "Where the server has credentials, AWS_ACCESS_KEY_ID names an operator's key.",
                         "");
         return spec;
-    }
-
-    /** A text as JSON. */
-    private static String quoted(String text) {
-        return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 
     /** A command that asks one question. */
@@ -102,25 +99,19 @@ final class AdminCommand {
                     WaitingClient client =
                             new WaitingClient(
                                     loop, server.directEndpoint(), server.credentials())) {
-                out.println(answer(client, json.getValue()));
+                return run(new AdminClient(client), json.getValue());
             }
+        }
+
+        /** Prints the answer, and returns the exit code. */
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            out.println(answer(client, asJson));
             return ToolsCommand.OK;
         }
 
-        String answer(WaitingClient client, boolean asJson)
-                throws IOException, InterruptedException {
-            String text = ask(client, body());
+        String answer(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            String text = client.ask(operation(), body());
             return asJson ? text : forPeople(text);
-        }
-
-        final String ask(WaitingClient client, String body)
-                throws IOException, InterruptedException {
-            WaitingClient.Response response =
-                    client.call(OPERATIONS + operation(), body.getBytes(UTF_8));
-            if (!response.isSuccess()) {
-                throw new IOException(response.errorType() + ": " + response.message());
-            }
-            return new String(response.body(), UTF_8);
         }
 
         /** The answer as a table. */
@@ -141,7 +132,7 @@ final class AdminCommand {
         Groups() {
             super(
                     "groups",
-                    "Lists the groups of partitions, 1,000 at a time: who leads, who are members, and how many"
+                    "Lists the groups of partitions, 1,000 at a time: who leads, who are members, how each is, and how many"
                             + " entries of the log each lacks.");
             spec().addOption(after);
         }
@@ -153,12 +144,12 @@ final class AdminCommand {
 
         @Override
         String body() {
-            return "{\"StartAfter\":%s}".formatted(quoted(after.getValue()));
+            return AdminClient.startAfter(after.getValue());
         }
 
         @Override
         String forPeople(String answer) {
-            return GroupTable.header() + System.lineSeparator() + GroupTable.of(answer);
+            return GroupTable.of(answer);
         }
     }
 
@@ -178,11 +169,11 @@ final class AdminCommand {
             return "{}";
         }
 
-        final PartitionTable all(WaitingClient client) throws IOException, InterruptedException {
+        final PartitionTable all(AdminClient client) throws IOException, InterruptedException {
             PartitionTable all = new PartitionTable();
-            Optional<String> last = all.add(ask(client, body()));
+            Optional<String> last = all.add(client.ask(operation(), body()));
             while (last.isPresent()) {
-                last = all.add(ask(client, "{\"StartAfter\":%s}".formatted(quoted(last.get()))));
+                last = all.add(client.ask(operation(), AdminClient.startAfter(last.get())));
             }
             return all;
         }
@@ -194,8 +185,7 @@ final class AdminCommand {
         }
 
         @Override
-        String answer(WaitingClient client, boolean asJson)
-                throws IOException, InterruptedException {
+        String answer(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             return all(client).tables(asJson);
         }
     }
@@ -217,8 +207,7 @@ final class AdminCommand {
         }
 
         @Override
-        String answer(WaitingClient client, boolean asJson)
-                throws IOException, InterruptedException {
+        String answer(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             PartitionTable all = all(client);
             String name = table.getValue();
             if (name != null && !all.keepOnly(name)) {
@@ -249,9 +238,10 @@ final class AdminCommand {
         }
     }
 
-    private final class Nodes extends Question {
-        Nodes() {
-            super("nodes", "Lists the nodes of the cluster, and how full and how busy each is.");
+    /** One that begins with the list of nodes. */
+    private abstract class NodesQuestion extends Question {
+        NodesQuestion(String name, String header) {
+            super(name, header);
         }
 
         @Override
@@ -262,6 +252,75 @@ final class AdminCommand {
         @Override
         String body() {
             return "{}";
+        }
+    }
+
+    private final class Nodes extends NodesQuestion {
+        Nodes() {
+            super(
+                    "nodes",
+                    "Lists the nodes of the cluster, and how full and how busy each is. Without a quorum it tells whom the asked node hears, and fails.");
+        }
+
+        @Override
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            try {
+                return super.run(client, asJson);
+            } catch (AdminClient.NoQuorumException e) {
+                client.nodesAsHeard()
+                        .ifPresent(heard -> out.println(asJson ? heard : forPeople(heard)));
+                throw e;
+            }
+        }
+    }
+
+    private final class HealthCheck extends NodesQuestion {
+        private final OptionSpec wait =
+                OptionSpec.builder("--wait")
+                        .type(int.class)
+                        .paramLabel("SECONDS")
+                        .defaultValue("0")
+                        .description(
+                                "Check again and again for so long, until the cluster is healthy.")
+                        .build();
+
+        HealthCheck() {
+            super(
+                    "health",
+                    "Exits with 0 where every partition has a leader and three whole replicas; else with 1, and tells what is wrong, the worst first.");
+            spec().addOption(wait);
+        }
+
+        @Override
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            int seconds = wait.getValue();
+            if (seconds < 0) {
+                throw new CommandLine.ParameterException(
+                        spec().commandLine(), "--wait must not be negative");
+            }
+            Health health = await(client, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds));
+            out.println(asJson ? health.asJson() : health.forPeople());
+            return health.isHealthy() ? ToolsCommand.OK : ToolsCommand.FAILED;
+        }
+
+        /** Errors are waited out too: the asked node may be the one that is starting. */
+        private static Health await(AdminClient client, long deadlineNanos)
+                throws IOException, InterruptedException {
+            while (true) {
+                try {
+                    Health health = client.health();
+                    if (health.isHealthy() || System.nanoTime() - deadlineNanos >= 0) {
+                        return health;
+                    }
+                } catch (AdminClient.RefusedCallException e) {
+                    throw e;
+                } catch (IOException e) {
+                    if (System.nanoTime() - deadlineNanos >= 0) {
+                        throw e;
+                    }
+                }
+                Thread.sleep(WAIT_STEP_MILLIS);
+            }
         }
     }
 
@@ -288,7 +347,7 @@ final class AdminCommand {
 
         /** The name as JSON. */
         final String nodeName() {
-            return quoted(node.getValue());
+            return AdminClient.quoted(node.getValue());
         }
     }
 

@@ -10,7 +10,7 @@ public final class EventLines {
      * @param json an object with the member Events, a list of objects
      */
     public static String of(String json) {
-        return NodeTable.nodes(json).stream()
+        return FlatObjects.of(json).stream()
                 .map(event -> event.get("Time") + "  " + event.get("Event"))
                 .collect(Collectors.joining(System.lineSeparator()));
     }

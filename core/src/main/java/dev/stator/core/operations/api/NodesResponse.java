@@ -1,11 +1,16 @@
 package dev.stator.core.operations.api;
 
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.NodeUsage;
 import java.util.List;
 import java.util.Optional;
 
-/** The nodes of the cluster. */
-public record NodesResponse(List<Node> nodes) implements ApiResponse {
+/**
+ * The nodes of the cluster.
+ *
+ * @param heardBy the node whose view this is, where the control plane was not asked
+ */
+public record NodesResponse(List<Node> nodes, Optional<String> heardBy) implements ApiResponse {
     public NodesResponse {
         nodes = List.copyOf(nodes);
     }
@@ -24,11 +29,13 @@ public record NodesResponse(List<Node> nodes) implements ApiResponse {
     /**
      * A node.
      *
-     * @param replicas that it has
+     * @param replicas that it has, or is to have
      * @param leads of so many groups
      * @param roles as operators write them
      * @param rack empty where none is declared
      * @param usage empty where it has not told it lately
+     * @param answers whether it has answered during this request
+     * @param counts as it has told them; empty where it has not
      */
     public record Node(
             String name,
@@ -38,7 +45,9 @@ public record NodesResponse(List<Node> nodes) implements ApiResponse {
             int leads,
             List<String> roles,
             String rack,
-            Optional<NodeUsage> usage) {
+            Optional<NodeUsage> usage,
+            boolean answers,
+            Optional<AdminResponse.ReplicaCounts> counts) {
         public Node {
             roles = List.copyOf(roles);
         }

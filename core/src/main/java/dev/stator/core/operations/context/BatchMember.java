@@ -18,6 +18,7 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -128,6 +129,16 @@ public final class BatchMember implements OperationContext {
     @Override
     public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
         batch.callAdmin(request, response -> step(() -> then.accept(response)));
+    }
+
+    @Override
+    public void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then) {
+        batch.askEachNode(request, answers -> step(() -> then.accept(answers)));
+    }
+
+    @Override
+    public void after(long nanos, Runnable then) {
+        batch.after(nanos, () -> step(then));
     }
 
     @Override

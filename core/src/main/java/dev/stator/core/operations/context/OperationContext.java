@@ -7,6 +7,7 @@ import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.error.ApiError;
@@ -15,6 +16,7 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -98,9 +100,22 @@ public interface OperationContext {
     /** Sends a request to the control plane. {@code NotLeader} is never delivered. */
     void callAdmin(AdminRequest request, Consumer<AdminResponse> then);
 
+    /** Asks every node that the router knows. The answer of the router's own node comes first. */
+    void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then);
+
+    /** Goes on after a pause, unless the request has ended by then. */
+    void after(long nanos, Runnable then);
+
     void answer(ApiResponse response);
 
     void fail(ApiError error);
+
+    /**
+     * What one node has answered.
+     *
+     * @param response empty where the node is away; {@code Failed} where it could not be asked
+     */
+    record NodeAnswer(ClusterNode node, Optional<AdminResponse> response) {}
 
     /** What came of a call. */
     sealed interface Outcome<R extends PartitionResponse.Served> {

@@ -2,10 +2,9 @@ package dev.stator.core.operations.nodes;
 
 import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.EventsResponse;
-import dev.stator.core.operations.api.GroupsResponse;
 import dev.stator.core.operations.api.ListGroupsRequest;
+import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.ListPartitionsRequest;
-import dev.stator.core.operations.api.NodesResponse;
 import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.operations.api.RemoveNodeRequest;
 import dev.stator.core.operations.api.ReplaceNodeRequest;
@@ -13,16 +12,22 @@ import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.AdminMessage.NodeReport;
-import dev.stator.core.wire.NodeRole;
-import java.util.OptionalLong;
+import dev.stator.core.wire.PartitionReport;
+import dev.stator.replication.GroupId;
+import java.util.List;
 
 /** What operators ask about nodes and groups. */
 public final class NodeOperations {
     private NodeOperations() {}
 
-    public static void list(OperationContext context) {
-        ask(new AdminRequest.ListNodes(), context);
+    public static void list(ListNodesRequest request, OperationContext context) {
+        if (request.withoutControlPlane()) {
+            context.askEachNode(
+                    new AdminRequest.CountReplicas(),
+                    answers -> context.answer(NodeListing.asHeard(answers)));
+        } else {
+            ask(new AdminRequest.ListNodes(), context);
+        }
     }
 
     public static void list(ListGroupsRequest request, OperationContext context) {
@@ -30,13 +35,7 @@ public final class NodeOperations {
                 new AdminRequest.ListGroups(request.after(), request.limit()),
                 response -> {
                     switch (response) {
-                        case AdminResponse.Groups(var groups, boolean more) ->
-                                context.answer(
-                                        new GroupsResponse(
-                                                groups,
-                                                more
-                                                        ? OptionalLong.of(groups.getLast().group())
-                                                        : OptionalLong.empty()));
+                        case AdminResponse.Groups page -> new GroupListing(context, page).start();
                         case AdminResponse.Failed(var error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }
@@ -48,11 +47,29 @@ public final class NodeOperations {
                 new AdminRequest.ListPartitions(request.after()),
                 response -> {
                     switch (response) {
-                        case AdminResponse.Partitions(var partitions, boolean more) ->
-                                context.answer(new PartitionsResponse(partitions, more));
+                        case AdminResponse.Partitions page ->
+                                answerWithPresentLeaders(page, context);
                         case AdminResponse.Failed(var error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }
+                });
+    }
+
+    private static void answerWithPresentLeaders(
+            AdminResponse.Partitions page, OperationContext context) {
+        List<GroupId> groups = page.partitions().stream().map(PartitionReport::group).toList();
+        context.askEachNode(
+                new AdminRequest.DescribeReplicas(groups),
+                answers -> {
+                    GroupSurvey survey = new GroupSurvey(answers);
+                    List<PartitionReport> partitions =
+                            page.partitions().stream()
+                                    .map(each ->
+                                            each.ledBy(
+                                                    survey.leader(
+                                                            each.group().value(), each.leader())))
+                                    .toList();
+                    context.answer(new PartitionsResponse(partitions, page.more()));
                 });
     }
 
@@ -87,32 +104,12 @@ public final class NodeOperations {
                 response -> {
                     switch (response) {
                         case AdminResponse.Nodes(var nodes) ->
-                                context.answer(
-                                        new NodesResponse(
-                                                nodes.stream()
-                                                        .map(NodeOperations::described)
-                                                        .toList()));
+                                context.askEachNode(
+                                        new AdminRequest.CountReplicas(),
+                                        answers -> context.answer(NodeListing.of(nodes, answers)));
                         case AdminResponse.Failed(var error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }
                 });
-    }
-
-    private static NodesResponse.Node described(NodeReport report) {
-        NodesResponse.State state =
-                report.node().leaves()
-                        ? report.replicas() == 0
-                                ? NodesResponse.State.DRAINED
-                                : NodesResponse.State.DRAINING
-                        : report.away() ? NodesResponse.State.AWAY : NodesResponse.State.ACTIVE;
-        return new NodesResponse.Node(
-                report.node().name(),
-                report.node().zone(),
-                state,
-                report.replicas(),
-                report.leads(),
-                report.node().roles().roles().stream().map(NodeRole::word).toList(),
-                report.node().rack(),
-                report.usage());
     }
 }

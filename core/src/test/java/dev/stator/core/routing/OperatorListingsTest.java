@@ -1,0 +1,282 @@
+package dev.stator.core.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.operations.Operations;
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.GroupsResponse;
+import dev.stator.core.operations.api.ListGroupsRequest;
+import dev.stator.core.operations.api.ListNodesRequest;
+import dev.stator.core.operations.api.NodesResponse;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminAnswer;
+import dev.stator.core.wire.AdminMessage.AdminCall;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminMessage.GroupReport;
+import dev.stator.core.wire.AdminMessage.MemberReport;
+import dev.stator.core.wire.AdminMessage.NodeReport;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ReplicaReport;
+import dev.stator.core.wire.ReplicaReport.Content;
+import dev.stator.core.wire.ReplicaReport.Leading;
+import dev.stator.core.wire.ReplicaReport.MemberLag;
+import dev.stator.model.error.ApiError;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The lists of groups and nodes show what the nodes answer. The control plane here always remembers
+ * a sound group that a leads.
+ */
+class OperatorListingsTest {
+    private static final GroupId GROUP = new GroupId(7);
+    private static final List<ClusterNode> NODES =
+            Stream.of("a", "b", "c")
+                    .map(name ->
+                            new ClusterNode(new NodeId(0, name.charAt(0)), name, name, "", false))
+                    .toList();
+    private static final Ballot BALLOT = new Ballot(3, NODES.getFirst().node());
+    private static final long TICK_NANOS = 10_000_000;
+
+    private final Deque<Envelope> sent = new ArrayDeque<>();
+    private final Router router =
+            new Router(
+                    new RouterPlace(
+                            new Address(NODES.get(1).node(), Address.Role.ROUTER, 0),
+                            NODES,
+                            "us-east-1"),
+                    RouterLimits.DEFAULT,
+                    1,
+                    Operations::start,
+                    sent::add);
+
+    /** What each node answers in turn; the last answer stays. A node without any hangs. */
+    private final Map<String, List<AdminResponse>> answers = new HashMap<>();
+
+    private boolean hasQuorum = true;
+    private long nowNanos;
+
+    private void says(String node, AdminResponse... inTurn) {
+        answers.put(node, new ArrayList<>(List.of(inTurn)));
+    }
+
+    private static AdminResponse follows(Content content, Ballot ballot) {
+        return new AdminResponse.Replicas(
+                List.of(new ReplicaReport(GROUP, content, ballot, Optional.empty())));
+    }
+
+    private static AdminResponse leads(long lastLsn, long missingOfC, Member.Role roleOfC) {
+        List<MemberLag> members =
+                NODES.stream()
+                        .map(node ->
+                                node.name().equals("c")
+                                        ? new MemberLag(
+                                                new Member(node.node(), roleOfC), missingOfC)
+                                        : new MemberLag(
+                                                new Member(node.node(), Member.Role.STORAGE), 0))
+                        .toList();
+        return new AdminResponse.Replicas(
+                List.of(
+                        new ReplicaReport(
+                                GROUP,
+                                Content.WHOLE,
+                                BALLOT,
+                                Optional.of(new Leading(lastLsn, lastLsn, members)))));
+    }
+
+    private static AdminResponse leads(long lastLsn, long missingOfC) {
+        return leads(lastLsn, missingOfC, Member.Role.STORAGE);
+    }
+
+    @BeforeEach
+    void allAreSound() {
+        says("a", leads(40, 0));
+        says("b", follows(Content.WHOLE, BALLOT));
+        says("c", follows(Content.WHOLE, BALLOT));
+    }
+
+    private Optional<AdminResponse> answer(String node, AdminRequest request) {
+        if (request instanceof AdminRequest.ToEachNode) {
+            List<AdminResponse> own = answers.getOrDefault(node, List.of());
+            return own.size() > 1 ? Optional.of(own.removeFirst()) : own.stream().findFirst();
+        }
+        if (!hasQuorum) {
+            return Optional.empty();
+        }
+        if (request instanceof AdminRequest.ListNodes) {
+            return Optional.of(
+                    new AdminResponse.Nodes(
+                            NODES.stream()
+                                    .map(each ->
+                                            new NodeReport(each, false, 5, 2, Optional.empty()))
+                                    .toList()));
+        }
+        List<MemberReport> members =
+                NODES.stream()
+                        .map(each -> new MemberReport(each.name(), Member.Role.STORAGE, 0))
+                        .toList();
+        return Optional.of(
+                new AdminResponse.Groups(
+                        List.of(new GroupReport(GROUP.value(), "songs", "a", members)), false));
+    }
+
+    private Object run(ApiRequest request) {
+        List<Object> ends = new ArrayList<>();
+        router.start(
+                new Router.Requester() {
+                    @Override
+                    public void answer(ApiResponse response) {
+                        ends.add(response);
+                    }
+
+                    @Override
+                    public void fail(ApiError error) {
+                        ends.add(error);
+                    }
+                },
+                request,
+                new Caller("1", "us-east-1"),
+                nowNanos,
+                0);
+        for (int ticks = 0; ticks < 1_000 && ends.isEmpty(); ticks++) {
+            router.flush();
+            for (Envelope next = sent.poll(); next != null; next = sent.poll()) {
+                deliver(next);
+            }
+            nowNanos += TICK_NANOS;
+            router.tick(nowNanos, 0);
+        }
+        assertThat(ends).hasSize(1);
+        return ends.getFirst();
+    }
+
+    private void deliver(Envelope question) {
+        if (question.message() instanceof AdminCall(long callId, var request)) {
+            answer(Character.toString((int) question.to().node().low()), request)
+                    .ifPresent(response ->
+                            router.receive(
+                                    new Envelope(
+                                            question.to(),
+                                            question.from(),
+                                            new AdminAnswer(callId, response)),
+                                    nowNanos));
+        }
+    }
+
+    /** The leader, then the state and the lag of each member. */
+    private String group() {
+        GroupsResponse.Group group =
+                ((GroupsResponse) run(new ListGroupsRequest(0, 10))).groups().getFirst();
+        return group.leader()
+                + ":"
+                + group.members().stream()
+                        .map(member -> " " + member.state() + " " + member.missingEntries())
+                        .collect(Collectors.joining(","));
+    }
+
+    private List<String> nodes(boolean withoutControlPlane) {
+        return ((NodesResponse) run(new ListNodesRequest(withoutControlPlane)))
+                .nodes().stream()
+                        .map(node -> node.name() + " " + node.state() + " leads " + node.leads())
+                        .toList();
+    }
+
+    @Test
+    void aSoundGroupIsListedWithoutAPause() {
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, OK 0");
+        assertThat(nowNanos).isLessThan(10 * TICK_NANOS);
+    }
+
+    @Test
+    void aMemberThatDoesNotAnswerIsAwayAndNotWithoutLag() {
+        says("c");
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, AWAY 1");
+    }
+
+    @Test
+    void aMemberWithoutItsReplicaLacksTheWholeLog() {
+        says("c", new AdminResponse.Replicas(List.of()));
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, MISSING 40");
+    }
+
+    @Test
+    void aMembersOwnWordOnItsItemsCounts() {
+        says("b", follows(Content.DAMAGED, BALLOT));
+        says("c", follows(Content.INCOMPLETE, BALLOT));
+        assertThat(group()).isEqualTo("a: OK 0, DAMAGED 0, INCOMPLETE 1");
+        says("a", leads(40, 0, Member.Role.LOG));
+        says("b", follows(Content.STOPPED, BALLOT));
+        assertThat(group()).isEqualTo("a: OK 0, STOPPED 1, OK 0");
+    }
+
+    @Test
+    void aRememberedLeaderThatHasNoLeaseOrIsAwayLeadsNothing() {
+        says("a", follows(Content.WHOLE, BALLOT));
+        assertThat(group()).isEqualTo(": OK 0, OK 0, OK 0");
+        says("a");
+        assertThat(group()).isEqualTo(": AWAY 1, OK 0, OK 0");
+    }
+
+    @Test
+    void aChangeOfLeaderOnItsWayIsWaitedFor() {
+        says("a", follows(Content.WHOLE, Ballot.NONE), leads(40, 0));
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, OK 0");
+    }
+
+    @Test
+    void aMemberKeepsUpIfItGetsWhatWasCommittedBeforeTheRequest() {
+        says("a", leads(40, 3), leads(100, 60));
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, OK 60");
+        says("a", leads(40, 3), leads(100, 61));
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, BEHIND 61");
+    }
+
+    @Test
+    void aRestartedMemberIsBehindUntilItFollowsTheLeader() {
+        says("c", follows(Content.WHOLE, Ballot.NONE));
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, BEHIND 1");
+    }
+
+    @Test
+    void nothingIsClaimedOfANodeBelowTheLevelOrOfTheGroupsThatItLeads() {
+        AdminResponse ofOlder = FeatureLevel.answerOfOlder(new AdminRequest.CountReplicas());
+        says("c", ofOlder);
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, UNKNOWN 0");
+        allAreSound();
+        says("a", ofOlder);
+        assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, UNKNOWN 0");
+        says("c", follows(Content.WHOLE, Ballot.NONE));
+        assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, BEHIND 1");
+    }
+
+    @Test
+    void nodesCountTheirOwnLeadershipsAndAreListedWithoutAQuorum() {
+        says("a");
+        says("b", new AdminResponse.ReplicaCounts(5, 5, 0, 0));
+        says("c", new AdminResponse.ReplicaCounts(5, 5, 0, 4));
+        assertThat(nodes(false))
+                .containsExactly("a AWAY leads 0", "b ACTIVE leads 0", "c ACTIVE leads 4");
+        hasQuorum = false;
+        says("c");
+        assertThat(run(new ListNodesRequest(false))).isEqualTo(Failures.NO_CONTROL_PLANE);
+        assertThat(nodes(true))
+                .containsExactly("b ACTIVE leads 0", "a AWAY leads 0", "c AWAY leads 0");
+    }
+}

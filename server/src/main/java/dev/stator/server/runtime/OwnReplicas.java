@@ -1,0 +1,61 @@
+package dev.stator.server.runtime;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Answers routers that ask a node for its replicas. The shards answer between their other tasks,
+ * and the last one sends the reply: a node with a shard that hangs does not answer.
+ */
+record OwnReplicas(NodeId self, List<ShardRunner> shards) {
+    void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
+        switch (request) {
+            case AdminRequest.CountReplicas _ ->
+                    gather(ShardRunner::status, all -> reply.accept(counts(all)));
+            case AdminRequest.DescribeReplicas(List<GroupId> groups) ->
+                    gather(
+                            shard -> shard.status(groups),
+                            all ->
+                                    reply.accept(
+                                            new AdminResponse.Replicas(
+                                                    all.stream()
+                                                            .map(ReplicaStatus::report)
+                                                            .toList())));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
+    private void gather(
+            Function<ShardRunner, CompletableFuture<List<ReplicaStatus>>> ask,
+            Consumer<List<ReplicaStatus>> then) {
+        List<CompletableFuture<List<ReplicaStatus>>> told = shards.stream().map(ask).toList();
+        CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new))
+                .thenRun(() ->
+                        then.accept(told.stream().flatMap(each -> each.join().stream()).toList()));
+    }
+
+    private AdminResponse counts(List<ReplicaStatus> replicas) {
+        Member logReplica = new Member(self, Member.Role.LOG);
+        int whole = 0;
+        int damaged = 0;
+        int leads = 0;
+        for (ReplicaStatus replica : replicas) {
+            switch (replica.content()) {
+                case WHOLE -> whole++;
+                case INCOMPLETE ->
+                        whole += replica.configuration().all().contains(logReplica) ? 1 : 0;
+                case DAMAGED, STOPPED -> damaged++;
+            }
+            leads += replica.serves() ? 1 : 0;
+        }
+        return new AdminResponse.ReplicaCounts(replicas.size(), whole, damaged, leads);
+    }
+}

@@ -1,0 +1,187 @@
+package dev.stator.tools.report;
+
+import dev.stator.tools.report.Problem.Kind;
+import java.io.StringWriter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/**
+ * Sums up the answers of ListNodes and ListGroups. A cluster is healthy where every partition has a
+ * leader and three whole replicas that keep up with it; the system group counts as a partition.
+ */
+public final class Health {
+    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final int REPLICAS = 3;
+
+    /** By the number of replicas that are whole, or may be. */
+    private static final List<Kind> SHORTAGES =
+            List.of(Kind.NO_WHOLE_REPLICA, Kind.ONE_WHOLE_REPLICA, Kind.TWO_WHOLE_REPLICAS);
+
+    private final Set<String> unanswering = new TreeSet<>();
+    private final Map<Cause, Problem> problems =
+            new TreeMap<>(Comparator.comparing(Cause::kind).thenComparing(Cause::node));
+    private long partitions;
+
+    private record Cause(Kind kind, String node) {}
+
+    private enum Status {
+        HEALTHY,
+        UNHEALTHY,
+        /** Nothing is known to be wrong, and not all could be checked. */
+        UNKNOWN
+    }
+
+    private Health(NodePage nodes) {
+        nodes.nodes().stream()
+                .filter(node -> !node.answers())
+                .forEach(node -> unanswering.add(node.name()));
+    }
+
+    /**
+     * Begins with the nodes that the control plane has listed; all pages of groups are to follow.
+     */
+    public static Health of(NodePage nodes) {
+        Health health = new Health(nodes);
+        List<NodePage.Node> memDs =
+                nodes.nodes().stream()
+                        .filter(node -> node.text("Roles").contains("memds"))
+                        .toList();
+        if (!memDs.isEmpty() && memDs.stream().noneMatch(NodePage.Node::answers)) {
+            health.note(Kind.NO_MEMDS, "", "routers cannot find tables");
+        }
+        return health;
+    }
+
+    /**
+     * Returns what can be said from the view of one node, where the control plane does not answer.
+     */
+    public static Health withoutQuorum(NodePage heard) {
+        Health health = new Health(heard);
+        health.note(Kind.NO_QUORUM, "", heard.heardBy().isPresent() ? heard.hearing() : "");
+        for (NodePage.Node node : heard.nodes()) {
+            long damaged = node.number("DamagedReplicas");
+            long incomplete = node.number("Replicas") - node.number("WholeReplicas") - damaged;
+            if (!node.answers()) {
+                health.note(Kind.AWAY, node.name(), "");
+            }
+            if (damaged > 0) {
+                health.note(Kind.DAMAGED, node.name(), Problem.counted(damaged, "partition"));
+            }
+            if (node.toldItsReplicas() && incomplete > 0) {
+                health.note(Kind.INCOMPLETE, node.name(), Problem.counted(incomplete, "partition"));
+            }
+        }
+        return health;
+    }
+
+    private Problem note(Kind kind, String node, String detail) {
+        return problems.computeIfAbsent(
+                new Cause(kind, node), _ -> new Problem(kind, node, detail));
+    }
+
+    public void add(GroupPage page) {
+        page.groups().forEach(this::add);
+    }
+
+    private void add(GroupPage.Group group) {
+        partitions++;
+        if (group.leader().isEmpty()) {
+            note(Kind.NO_LEADER, "", "").add(group);
+        }
+        List<Optional<Kind>> flaws =
+                group.members().stream()
+                        .filter(member -> member.role().equals("STORAGE"))
+                        .map(this::flaw)
+                        .toList();
+        int whole = (int) flaws.stream().filter(Optional::isEmpty).count();
+        int unknown = (int) flaws.stream().filter(Optional.of(Kind.UNKNOWN)::equals).count();
+        if (whole + unknown < REPLICAS) {
+            note(SHORTAGES.get(whole + unknown), "", "").add(group);
+        }
+        if (whole < REPLICAS) {
+            for (GroupPage.Replica member : group.members()) {
+                flaw(member).ifPresent(kind -> note(kind, member.node(), "").add(group));
+            }
+        }
+    }
+
+    private Optional<Kind> flaw(GroupPage.Replica member) {
+        return switch (member.state()) {
+            case "OK" ->
+                    member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
+            case "BEHIND", "INCOMPLETE", "MISSING", "DAMAGED", "STOPPED", "AWAY" ->
+                    Optional.of(Kind.valueOf(member.state()));
+            case "" -> Optional.of(flawByEarlierVersion(member));
+            default -> Optional.of(Kind.UNKNOWN);
+        };
+    }
+
+    /**
+     * Such a server tells only what was reported, which can show a flaw but not that there is none.
+     */
+    private Kind flawByEarlierVersion(GroupPage.Replica member) {
+        if (unanswering.contains(member.node())) {
+            return Kind.AWAY;
+        }
+        return member.missingEntries() > 0 ? Kind.BEHIND : Kind.UNKNOWN;
+    }
+
+    private Status status() {
+        if (problems.isEmpty() && partitions > 0) {
+            return Status.HEALTHY;
+        }
+        return problems.values().stream().allMatch(problem -> problem.kind() == Kind.UNKNOWN)
+                ? Status.UNKNOWN
+                : Status.UNHEALTHY;
+    }
+
+    public boolean isHealthy() {
+        return status() == Status.HEALTHY;
+    }
+
+    /** Returns one line for a healthy cluster; else the status, and a line for each problem. */
+    public String forPeople() {
+        if (isHealthy()) {
+            return "healthy: %s, each with a leader and three whole replicas%s"
+                    .formatted(
+                            Problem.counted(partitions, "partition"),
+                            unanswering.isEmpty()
+                                    ? ""
+                                    : "; no answer from "
+                                            + String.join(", ", unanswering)
+                                            + ", which no partition needs");
+        }
+        String head =
+                status() == Status.UNKNOWN
+                        ? "unknown: no problem was found, but not every replica can be checked"
+                        : "unhealthy:";
+        return Stream.concat(
+                        Stream.of(head),
+                        problems.values().stream().map(problem -> "  " + problem.message()))
+                .collect(Collectors.joining(System.lineSeparator()));
+    }
+
+    public String asJson() {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+            out.writeStartObject();
+            out.writeStringProperty("Status", status().name());
+            out.writeNumberProperty("Partitions", partitions);
+            out.writeArrayPropertyStart("Problems");
+            problems.values().forEach(problem -> problem.write(out));
+            out.writeEndArray();
+            out.writeEndObject();
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.stator.tools.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** In the texts, ' stands for ". */
+class HealthTest {
+    private static final String NODES =
+            json(
+                    "{'Nodes':[{'Name':'a','State':'ACTIVE','Roles':['router','memds'],'Answers':true},"
+                            + "{'Name':'d','State':'DRAINED','Roles':['storage'],'Answers':false}]}");
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    /** Each member is a state, or a state and a role; the nodes are a, b, c and d. */
+    private static String group(int id, String leader, String... members) {
+        List<String> all = new ArrayList<>();
+        for (String member : members) {
+            String[] words = (member + " STORAGE").split(" ", -1);
+            all.add(
+                    "{'Node':'%c','Role':'%s','MissingEntries':0%s}"
+                            .formatted(
+                                    (char) ('a' + all.size()),
+                                    words[1],
+                                    words[0].isEmpty() ? "" : ",'State':'" + words[0] + "'"));
+        }
+        return "{'Group':'%d','Table':'songs','Leader':'%s','Members':[%s]}"
+                .formatted(id, leader, String.join(",", all));
+    }
+
+    private static String page(String... groups) {
+        return json("{'Groups':[" + String.join(",", groups) + "]}");
+    }
+
+    private static Health health(String... groups) {
+        Health health = Health.of(NodePage.of(NODES));
+        health.add(GroupPage.of(page(groups)));
+        return health;
+    }
+
+    @Test
+    void threeWholeReplicasAndALeaderAreHealthyWhateverAFourthMemberDoes() {
+        Health health =
+                health(
+                        group(2, "a", "OK", "OK", "OK"),
+                        group(3, "b", "OK", "OK", "OK", "AWAY LOG"));
+        assertThat(health.isHealthy()).isTrue();
+        assertThat(health.forPeople())
+                .isEqualTo(
+                        "healthy: 2 partitions, each with a leader and three whole replicas; no answer from d, which no partition needs");
+        assertThat(health.asJson())
+                .isEqualTo(json("{'Status':'HEALTHY','Partitions':2,'Problems':[]}"));
+    }
+
+    @Test
+    void theWorstComesFirst() {
+        Health health =
+                health(
+                        group(2, "a", "OK", "OK", "BEHIND"),
+                        group(3, "a", "OK", "AWAY", "INCOMPLETE"),
+                        group(4, "", "DAMAGED", "MISSING", "STOPPED"));
+        assertThat(health.isHealthy()).isFalse();
+        assertThat(health.forPeople().lines())
+                .containsExactly(
+                        "unhealthy:",
+                        "  no leader: 1 partition (table songs; group 4)",
+                        "  no whole replica: 1 partition (table songs; group 4)",
+                        "  two of three replicas are not whole: 1 partition (table songs; group 3)",
+                        "  one of three replicas is not whole: 1 partition (table songs; group 2)",
+                        "  node a has damaged replicas: 1 partition (table songs; group 4)",
+                        "  node c has replicas that have stopped: 1 partition (table songs; group 4)",
+                        "  node b does not answer: 1 partition (table songs; group 3)",
+                        "  node b lacks replicas that it should have: 1 partition (table songs; group 4)",
+                        "  node c waits for items: 1 partition (table songs; group 3)",
+                        "  node c is behind the leader: 1 partition (table songs; group 2)");
+    }
+
+    @Test
+    void aLogReplicaIsNoWholeReplica() {
+        assertThat(health(group(2, "a", "OK", "OK", "OK ABSENT", "OK LOG")).forPeople())
+                .contains("one of three replicas is not whole", "node c has no vote");
+    }
+
+    @Test
+    void whatCannotBeCheckedIsNotHealthy() {
+        for (Health health :
+                List.of(
+                        health(group(2, "a", "OK", "OK", "UNKNOWN")),
+                        health(group(2, "a", "", "", "")),
+                        health())) {
+            assertThat(health.isHealthy()).isFalse();
+            assertThat(health.asJson()).startsWith(json("{'Status':'UNKNOWN'"));
+        }
+        assertThat(health(group(2, "a", "OK", "AWAY", "UNKNOWN")).asJson())
+                .startsWith(json("{'Status':'UNHEALTHY'"));
+    }
+
+    @Test
+    void aClusterWithoutMemDsIsNotHealthy() {
+        Health health = Health.of(NodePage.of(NODES.replace("true", "false")));
+        health.add(GroupPage.of(page(group(2, "a", "OK", "OK", "OK"))));
+        assertThat(health.forPeople()).startsWith("unhealthy").contains("no MemDS node answers");
+    }
+
+    @Test
+    void tenThousandGroupsWithOneCauseTakeThreeLines() {
+        Health health =
+                health(
+                        IntStream.range(0, 10_000)
+                                .mapToObj(id -> group(id, "a", "OK", "OK", "AWAY"))
+                                .toArray(String[]::new));
+        assertThat(health.forPeople().lines())
+                .hasSize(3)
+                .last()
+                .isEqualTo(
+                        "  node c does not answer: 10000 partitions (table songs; groups 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, ...)");
+    }
+
+    @Test
+    void aPageSaysWhereTheNextBegins() {
+        GroupPage page =
+                GroupPage.of(json("{'Groups':[" + group(2, "a", "OK") + "],'LastGroup':'2'}"));
+        assertThat(page.groups()).hasSize(1);
+        assertThat(page.last()).contains("2");
+    }
+
+    @Test
+    void theTableOfGroupsMarksMembersAndTheLackOfALeader() {
+        assertThat(GroupTable.of(page(group(2, "", "OK", "DAMAGED", "AWAY ABSENT", "OK LOG"))))
+                .containsPattern(
+                        "2 +songs +\\(none\\) +a, b \\(damaged\\), c \\(absent, away\\), d \\(log\\)$");
+    }
+}
