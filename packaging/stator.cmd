@@ -16,7 +16,7 @@ if not defined STATOR_JAVA_OPTS set "STATOR_JAVA_OPTS=-XX:+UseG1GC -XX:G1Periodi
 rem The heap of a server on disk, as lib/programs sizes it by default. An -Xmx of STATOR_JAVA_OPTS wins.
 set "HEAP="
 if "%SUBCOMMAND%"=="node" set "HEAP=-XX:MaxRAMPercentage=20"
-if "%SUBCOMMAND%"=="start" set "HEAP=-XX:MaxRAMPercentage=30 -XX:ErgoHeapSizeLimit=1228m"
+if "%SUBCOMMAND%"=="start" set "HEAP=-XX:MaxRAMPercentage=20 -XX:ErgoHeapSizeLimit=819m"
 for %%a in (%*) do if "%%~a"=="--in-memory" set "HEAP="
 "%JAVA%" %HEAP% %STATOR_JAVA_OPTS% -XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.leakDetection.samplingInterval=8192 "-Djava.library.path=%HERE%\lib\native" -jar "%HERE%\stator-%MODULE%.jar" %*
 exit /b %ERRORLEVEL%

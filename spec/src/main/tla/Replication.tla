@@ -176,15 +176,17 @@ PromiseAtLeast(b, entries) == IF entries = <<>> THEN b ELSE Max(b, entries[Len(e
 (* Power is cut and comes back.  Of the records under way the disk keeps the first few, or none; *)
 (* everything else that was in memory is gone.  The store restarts from what it had flushed, and *)
 (* the log goes on above it where its own record of that is missing (Acceptor.startFrom): where  *)
-(* it ends below, or has an entry of another ballot there.                                       *)
+(* it ends below, or has an entry of another ballot there.  In a group without log replicas, a   *)
+(* replay that lacks memory cuts the log below the last entry in the store (ReplayBound).        *)
 Restart(r) ==
     \E kept \in {disk[r]} \cup {unsynced[r][i].state : i \in 1..Len(unsynced[r])} :
+    \E cut \in IF LogReplica = {} THEN {0, flushed[r] - 1} ELSE {0} :
         LET applied == Max(kept.base, flushed[r])
             storeLog == Prefix(log[r], flushed[r])
             logLacks == \/ flushed[r] > Len(kept.log)
                         \/ flushed[r] > 0 /\ kept.log[flushed[r]] # storeLog[flushed[r]]
             newLog == IF logLacks THEN storeLog ELSE kept.log
-            newBase == IF logLacks THEN flushed[r] ELSE kept.base
+            newBase == IF logLacks THEN flushed[r] ELSE Max(kept.base, cut)
             b == PromiseAtLeast(kept.promised, storeLog)
             confirmed == Confirmed(r, b)
         IN  /\ promised' = [promised EXCEPT ![r] = b]

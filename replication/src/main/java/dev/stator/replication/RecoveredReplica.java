@@ -2,11 +2,18 @@ package dev.stator.replication;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The durable state of a replica: replays its records. Single owner. */
 public final class RecoveredReplica {
     private Ballot promised = Ballot.NONE;
     private ReplicaLog log = new ReplicaLog(0, Ballot.NONE, List.of());
+    private boolean hadLogReplica;
+
+    /** The ballots of what {@link #cutTo} has cut, each by the LSN from which it holds. */
+    private final NavigableMap<Long, Ballot> cutBallots = new TreeMap<>();
 
     /** A replica that has never promised or accepted anything. */
     public RecoveredReplica() {}
@@ -16,8 +23,8 @@ public final class RecoveredReplica {
             case GroupRecord.Promised(Ballot ballot) -> promised = higher(promised, ballot);
             case GroupRecord.Appended(List<LogEntry> entries) -> {
                 if (!entries.isEmpty()) {
-                    log.truncateFrom(entries.getFirst().lsn());
-                    entries.forEach(log::append);
+                    truncateFrom(entries.getFirst().lsn());
+                    entries.forEach(this::append);
                 }
             }
             case GroupRecord.Checkpoint(
@@ -26,9 +33,56 @@ public final class RecoveredReplica {
                             Ballot baseBallot,
                             List<LogEntry> entries) -> {
                 promised = ballot;
-                log = new ReplicaLog(baseLsn, baseBallot, entries);
+                log = new ReplicaLog(baseLsn, baseBallot, List.of());
+                cutBallots.clear();
+                entries.forEach(this::append);
             }
         }
+    }
+
+    private void append(LogEntry entry) {
+        log.append(entry);
+        if (entry.kind() == LogEntry.Kind.CONFIGURATION) {
+            hadLogReplica |=
+                    Configuration.of(entry).all().stream()
+                            .anyMatch(member -> member.role() == Member.Role.LOG);
+        }
+    }
+
+    /** A later record may replace entries that were cut before it was read. */
+    private void truncateFrom(long lsn) {
+        var before = lsn > log.baseLsn() ? null : cutBallots.floorEntry(lsn - 1);
+        if (before == null) {
+            log.truncateFrom(lsn);
+        } else {
+            log.restartAt(lsn - 1, before.getValue());
+            cutBallots.tailMap(lsn, true).clear();
+        }
+    }
+
+    /** Cuts the oldest entries until so many bytes are left, or until one may not go. */
+    public void cutTo(long keptBytes, Predicate<LogEntry> mayGo) {
+        long lsn = log.baseLsn();
+        Ballot ballot = log.baseBallot();
+        cutBallots.putIfAbsent(lsn, ballot);
+        for (long left = log.sizeBytes(); left > keptBytes && mayGo.test(log.entry(lsn + 1)); ) {
+            LogEntry entry = log.entry(++lsn);
+            left -= entry.sizeBytes();
+            if (!entry.ballot().equals(ballot)) {
+                ballot = entry.ballot();
+                cutBallots.put(lsn, ballot);
+            }
+        }
+        log.trimTo(lsn);
+    }
+
+    public long sizeBytes() {
+        return log.sizeBytes();
+    }
+
+    /** Whether one of its entries has given the group a log replica. */
+    public boolean hadLogReplica() {
+        return hadLogReplica;
     }
 
     private static Ballot higher(Ballot a, Ballot b) {

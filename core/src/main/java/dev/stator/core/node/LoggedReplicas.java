@@ -9,6 +9,7 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
+import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.RecoveredReplica;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 /** What the WAL says of a shard's replicas, from the first record until they are opened. */
 final class LoggedReplicas {
     private final ShardPort port;
+    private final ReplayBound bound;
     private final SequencedMap<GroupId, Logged> replicas = new TreeMap<>();
     private final SequencedMap<GroupId, ReplicaRecord.Dropped> dropped = new TreeMap<>();
 
@@ -32,12 +34,13 @@ final class LoggedReplicas {
     private final SequencedSet<GroupId> unintroduced = new LinkedHashSet<>();
 
     private GroupRanges ended = GroupRanges.NONE;
-    private Map<Long, Long> keptLsns = Map.of();
+    private ReplayBound.Ends ends = ReplayBound.Ends.UNKNOWN;
 
     /** A replica that the log has. */
     record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable) {}
 
-    LoggedReplicas(ShardPort port) {
+    LoggedReplicas(ShardPort port, Limits limits) {
+        this.bound = new ReplayBound(limits);
         this.port = port;
     }
 
@@ -49,11 +52,14 @@ final class LoggedReplicas {
                 replicas.put(group, fresh);
                 dropped.remove(group);
                 unintroduced.remove(group);
+                bound.grown(fresh.durable.sizeBytes(), replicas.values(), ends);
             }
             case ReplicaRecord.Progress(var progress) -> {
                 Logged known = replicas.get(group);
                 if (known != null) {
+                    long bytesBefore = known.durable.sizeBytes();
                     known.durable.replay(progress);
+                    bound.grown(known.durable.sizeBytes() - bytesBefore, replicas.values(), ends);
                 } else {
                     unintroduced.add(group);
                 }
@@ -68,8 +74,8 @@ final class LoggedReplicas {
         }
     }
 
-    void changeLogEndsAt(Map<Long, Long> lastLsns) {
-        keptLsns = lastLsns;
+    void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
+        ends = new ReplayBound.Ends(positions, keptLsns);
     }
 
     /** To be called once the log was replayed to its end. */
@@ -99,7 +105,7 @@ final class LoggedReplicas {
         ended = GroupRanges.NONE;
         replicas.clear();
         dropped.clear();
-        keptLsns = Map.of();
+        ends = ReplayBound.Ends.UNKNOWN;
     }
 
     /** Says up to where each group's entries may be missing in the change log. */
@@ -135,7 +141,7 @@ final class LoggedReplicas {
             return true;
         }
         boolean lacked = false;
-        long keptLsn = keptLsns.getOrDefault(group.value(), 0L);
+        long keptLsn = ends.keptLsns().getOrDefault(group.value(), 0L);
         for (LogEntry entry : log.entries(keptLsn, position.appliedLsn())) {
             if (StreamEntry.isTold(entry)) {
                 port.keepInLog(group, entry);

@@ -142,7 +142,7 @@ public final class StorageShard {
                 new Leases(
                         setup.self(), setup.incarnation(), setup.nodes(), setup.timing(), nowNanos);
         this.peers = new PeerWatch(leases, setup.nodes());
-        this.logged = new LoggedReplicas(port);
+        this.logged = new LoggedReplicas(port, setup.limits());
         this.snapshots = new Snapshots(this);
         this.absent = new AbsentReplicas(port);
         this.itemCache = new ItemCache(setup.itemCacheBytes());
@@ -190,9 +190,9 @@ public final class StorageShard {
         logged.markLostChanges(positions);
     }
 
-    /** Before the {@link #start}: the last LSN that the node's change log has of each group. */
-    public void changeLogEndsAt(Map<Long, Long> lastLsns) {
-        logged.changeLogEndsAt(lastLsns);
+    /** Before the recovery: up to where the node's store and change log have each group. */
+    public void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
+        logged.filesEndAt(positions, keptLsns);
     }
 
     /**

@@ -28,12 +28,6 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
     /** As {@code bin/programs} has it. */
     static final int HEAP_PERCENT = 40;
 
-    /** The default budget of the embedded cluster. */
-    private static final long EMBEDDED_BYTES = 2_048 * MIB;
-
-    /** The launcher gives its heap three fifths of that, which Java rounds up. */
-    private static final long EMBEDDED_HEAP_BYTES = 1_240 * MIB;
-
     /** A budget that follows from the size of the heap leaves the rest of the machine alone. */
     private static final int MACHINE_PERCENT_MAX = 75;
 
@@ -63,13 +57,11 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
 
     /** Without a setting, the budget is the one of which the heap is the usual part. */
     static MemoryBudget of(@Nullable String setting, long heapBytes, long machineBytes, int nodes) {
-        long usualBytes = heapBytes / HEAP_PERCENT * 100;
-        if (nodes > 1 && heapBytes <= EMBEDDED_HEAP_BYTES) {
-            usualBytes = Math.min(usualBytes, EMBEDDED_BYTES);
-        }
         long totalBytes =
                 setting == null || setting.isEmpty()
-                        ? Math.min(usualBytes, machineBytes / 100 * MACHINE_PERCENT_MAX)
+                        ? Math.min(
+                                heapBytes / HEAP_PERCENT * 100,
+                                machineBytes / 100 * MACHINE_PERCENT_MAX)
                         : MemorySetting.bytes(setting, machineBytes);
         return new MemoryBudget(totalBytes, heapBytes, nodes);
     }
@@ -119,6 +111,14 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
      */
     public long unflushedBytes() {
         return share(entryHeapBytes(), 5, 48 * MIB);
+    }
+
+    /**
+     * Of each segment of the WAL. A start replays a handful of them, and cannot cut the logs of log
+     * replicas meanwhile.
+     */
+    public int walSegmentBytes() {
+        return (int) share(heapBytes, 2, 64 * MIB);
     }
 
     /** Bounds what a shard's logs keep for members that lag, and what waits for the WAL. */

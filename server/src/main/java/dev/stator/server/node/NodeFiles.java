@@ -191,11 +191,12 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Opens the WAL and replays it. */
-    SharedWal openWal(WalVisitor visitor) throws IOException {
+    SharedWal openWal(MemoryBudget memory, WalVisitor visitor) throws IOException {
+        WalOptions options = WalOptions.DEFAULT.withSegmentsOf(memory.walSegmentBytes());
         Disk directory = new WaitingDisk(disk.subdirectory(WAL_DIRECTORY), () -> waitsForRoom);
         return identity.initialized()
-                ? SharedWal.open(directory, identity.id(), WalOptions.DEFAULT, visitor)
-                : SharedWal.create(directory, identity.id(), WalOptions.DEFAULT);
+                ? SharedWal.open(directory, identity.id(), options, visitor)
+                : SharedWal.create(directory, identity.id(), options);
     }
 
     PartitionStore openStore(MemoryBudget memory) throws IOException {

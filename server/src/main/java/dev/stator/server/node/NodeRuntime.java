@@ -150,20 +150,13 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         files.lastGroupLost()
                 .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
         this.hasReplacedDisk = files.lastGroupLost().isPresent();
-        this.log = openLog();
-        this.store = orClose(() -> files.openStore(plan.memory()), log);
+        this.store = files.openStore(plan.memory());
         this.changes =
                 orClose(
-                        () -> {
-                            files.markInitialized();
-                            return files.openChanges(
-                                    loss -> LOG.error("{}: {}", plan.name(), loss));
-                        },
-                        store::close,
-                        log);
-        if (!changes.isComplete()) {
-            orClose(this::mendChanges, changes::close, store::close, log);
-        }
+                        () -> files.openChanges(loss -> LOG.error("{}: {}", plan.name(), loss)),
+                        store::close);
+        this.log = orClose(this::openLog, changes::close, store::close);
+        orClose(this::completeFiles, changes::close, store::close, log);
         this.backlog =
                 orClose(
                         () ->
@@ -213,7 +206,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         if (files.areInMemory()) {
             return new UnkeptLog(plan.shards(), new LogEvents());
         }
-        SharedWal opened = files.openWal(new ReplayToShards());
+        tellEndsOfFiles();
+        SharedWal opened = files.openWal(plan.memory(), new ReplayToShards());
         reportRecovery(opened.recovery());
         return new WalLoop(
                 plan.name() + "-wal", opened, plan.shards(), new LogEvents(), this::fail);
@@ -239,11 +233,21 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    /** Before the change log is given what the WAL has of the rest. */
-    private ChangeLog mendChanges() throws IOException {
+    private void tellEndsOfFiles() {
         Map<Long, StorePosition> positions = store.appliedPositions();
-        shards.forEach(shard -> shard.markLostChanges(positions));
-        changes.mend();
+        Map<Long, Long> keptLsns = changes.lastLsns();
+        shards.forEach(shard -> shard.filesEndAt(positions, keptLsns));
+    }
+
+    /** Before the change log is given what the WAL has of the rest. */
+    private ChangeLog completeFiles() throws IOException {
+        files.markInitialized();
+        if (!changes.isComplete()) {
+            Map<Long, StorePosition> positions = store.appliedPositions();
+            shards.forEach(shard -> shard.markLostChanges(positions));
+            changes.mend();
+            tellEndsOfFiles();
+        }
         return changes;
     }
 
@@ -268,8 +272,6 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         storeLoop.start();
         control.start();
         Map<Long, StorePosition> positions = store.appliedPositions();
-        Map<Long, Long> keptLsns = changes.lastLsns();
-        shards.forEach(shard -> shard.changeLogEndsAt(keptLsns));
         for (int i = 0; i < shards.size(); i++) {
             Optional<ReplicaDescriptor> system =
                     Optional.of(systemReplica())

@@ -156,8 +156,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         shard.markLostChanges(positions);
     }
 
-    public void changeLogEndsAt(Map<Long, Long> lastLsns) {
-        shard.changeLogEndsAt(lastLsns);
+    public void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
+        shard.filesEndAt(positions, keptLsns);
     }
 
     public void start(

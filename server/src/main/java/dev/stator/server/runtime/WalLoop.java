@@ -5,7 +5,6 @@ import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.wal.SharedWal;
-import dev.stator.storage.wal.WalOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ public final class WalLoop implements RecordLog {
      */
     private static final int SEGMENTS_BEFORE_CHECKPOINTS = 4;
 
-    /** How often the log is looked at for what can go, in syncs. */
+    /** How often the log is looked at for what can go, in syncs; and at each new segment. */
     private static final int SYNCS_BETWEEN_RECLAIMS = 256;
 
     /**
@@ -57,6 +56,7 @@ public final class WalLoop implements RecordLog {
     private BinaryWriter encoding = new BinaryWriter();
     private volatile boolean closed;
     private int syncsSinceReclaim;
+    private int segmentsAtReclaim;
 
     public WalLoop(
             String name,
@@ -158,13 +158,15 @@ public final class WalLoop implements RecordLog {
      * oldest part. When they answer is for them to say.
      */
     private void reclaim() throws IOException {
-        if (++syncsSinceReclaim < SYNCS_BETWEEN_RECLAIMS
+        boolean hasGrown = wal.segmentCount() > segmentsAtReclaim;
+        if ((++syncsSinceReclaim < SYNCS_BETWEEN_RECLAIMS && !hasGrown)
                 || wal.segmentCount() <= SEGMENTS_BEFORE_CHECKPOINTS) {
             return;
         }
-        long needed = 2 * listener.logBytes() / WalOptions.DEFAULT.segmentBytes();
+        long needed = 2 * listener.logBytes() / wal.segmentBytes();
         syncsSinceReclaim = 0;
         wal.deleteReleasedSegments();
+        segmentsAtReclaim = wal.segmentCount();
         if (wal.segmentCount() <= SEGMENTS_BEFORE_CHECKPOINTS + needed) {
             return;
         }

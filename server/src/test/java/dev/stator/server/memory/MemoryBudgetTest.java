@@ -58,14 +58,6 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void theDefaultHeapOfTheEmbeddedClusterFitsIntoTwoGibibytes() {
-        MemoryBudget budget = MemoryBudget.of(null, 1_228 * MIB, MACHINE, 3);
-
-        assertThat(budget.totalBytes()).isEqualTo(2 * GIB);
-        assertThat(budget.neededBytes()).isLessThanOrEqualTo(2 * GIB);
-    }
-
-    @Test
     void aHeapThatLeavesTooLittleIsNamed() {
         MemoryBudget budget = MemoryBudget.of("2g", 2 * GIB, MACHINE, 1);
 
@@ -108,7 +100,7 @@ class MemoryBudgetTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'',start,30.0,1228",
+        "'',start,20.0,819",
         "'',node,20.0,30720",
         "10g,start,40.0,4096",
         "1000MiB,node,40.0,400",

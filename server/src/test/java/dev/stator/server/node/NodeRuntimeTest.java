@@ -216,7 +216,7 @@ class NodeRuntimeTest {
     private static Set<GroupId> groupsInLog(Path directory) throws IOException {
         Set<GroupId> groups = new TreeSet<>();
         try (NodeFiles files = NodeFiles.open(directory)) {
-            files.openWal(visitor(groups)).close();
+            files.openWal(MemoryBudget.ofProcess(1), visitor(groups)).close();
         }
         return groups;
     }
@@ -426,7 +426,8 @@ class NodeRuntimeTest {
                         new ReplicaDescriptor(group, 1, KeyRange.ALL, List.of()),
                         new GroupRecord.Checkpoint(led, 5, led, List.of()));
         try (NodeFiles files = NodeFiles.open(directory);
-                SharedWal wal = files.openWal(visitor(new TreeSet<>()))) {
+                SharedWal wal =
+                        files.openWal(MemoryBudget.ofProcess(1), visitor(new TreeSet<>()))) {
             wal.append(group.value(), true, ReplicaRecordCodec.encode(cutAtFive));
             wal.sync();
             files.markInitialized();

@@ -91,8 +91,9 @@ final class NodeProcess {
         }
         files.lastGroupLost()
                 .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
-        SharedWal opened = files.openWal(new ReplayToShards());
         this.changes = files.openChanges();
+        shards.forEach(shard -> shard.filesEndAt(store.appliedPositions(), changes.lastLsns()));
+        SharedWal opened = files.openWal(new ReplayToShards());
         this.backlog =
                 node.cluster().setup().usual().backlogs()
                         ? Optional.of(files.openBacklog(changes))

@@ -135,6 +135,10 @@ final class ShardProcess implements ShardPort {
         shard.logsLostUpTo(group);
     }
 
+    void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
+        shard.filesEndAt(positions, keptLsns);
+    }
+
     void recover(GroupId group, byte[] record) {
         ReplicaRecord read = ReplicaRecordCodec.decode(record);
         log.recovered(group, read);
@@ -155,7 +159,6 @@ final class ShardProcess implements ShardPort {
         watches.forEach(watch -> watch.starting(keptLsns));
         onStoreDurable(positions);
         event(now -> {
-            shard.changeLogEndsAt(keptLsns);
             shard.start(positions, now);
             status().forEach(replica -> focus.touch(replica.group()));
             watches.forEach(watch -> watch.started(this::status));

@@ -252,6 +252,11 @@ public final class SharedWal implements AutoCloseable {
         return SegmentWriter.open(disk, node, number, end, space);
     }
 
+    /** At which size a segment is closed. */
+    public int segmentBytes() {
+        return options.segmentBytes();
+    }
+
     /** How many segments the log has. */
     public int segmentCount() {
         return (int) (active.number() - oldest + 1);

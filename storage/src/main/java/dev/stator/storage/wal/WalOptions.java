@@ -22,4 +22,9 @@ public record WalOptions(int segmentBytes, int preallocationBytes, int writeBuff
             throw new IllegalArgumentException("a write buffer of " + writeBufferBytes + " bytes");
         }
     }
+
+    /** The same with segments of another size. */
+    public WalOptions withSegmentsOf(int bytes) {
+        return new WalOptions(bytes, preallocationBytes, writeBufferBytes);
+    }
 }
