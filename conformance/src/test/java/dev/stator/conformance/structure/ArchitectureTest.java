@@ -5,9 +5,6 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Arrows point down only, packages form no cycles, and the core is pure. */
@@ -16,15 +13,7 @@ class ArchitectureTest {
         "dev.stator.model..", "dev.stator.replication..", "dev.stator.core.."
     };
 
-    private static JavaClasses classes = new ClassFileImporter().importPackages("dev.stator.none");
-
-    @BeforeAll
-    static void importClasses() {
-        classes =
-                new ClassFileImporter()
-                        .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages("dev.stator");
-    }
+    private final JavaClasses classes = MainClasses.ALL;
 
     @Test
     void modulesDependOnLowerModulesOnly() {
