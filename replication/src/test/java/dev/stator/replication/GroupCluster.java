@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One replication group on simulated nodes: one seed, one history. Messages are delayed, lost,
  * repeated and reordered, clocks drift within the bound, disks take time, and a crash loses what
  * was not synced. What must always hold is checked at every step: agreement, evaluation on the
- * exact prefix, and at most one member that serves.
+ * exact prefix, at most one member that serves, and the rules of {@link DurabilityChecker}.
  */
 final class GroupCluster {
     static final long MILLIS = 1_000_000L;
@@ -32,7 +32,7 @@ final class GroupCluster {
                     1,
                     Limits.DEFAULT.uncommittedEntries(),
                     Limits.DEFAULT.uncommittedBytes(),
-                    Limits.DEFAULT.retainedBytes(),
+                    0,
                     Limits.DEFAULT.catchUpBytes(),
                     Limits.DEFAULT.allLogsBytes(),
                     1);
@@ -63,6 +63,7 @@ final class GroupCluster {
             new PriorityQueue<>(
                     Comparator.comparingLong(Timed::atNanos).thenComparingLong(Timed::order));
     private long order;
+    private final DurabilityChecker durability = new DurabilityChecker(this);
 
     private record Timed(long atNanos, long order, Runnable action) {}
 
@@ -74,12 +75,16 @@ final class GroupCluster {
      * @param spares nodes that are no members at the start
      */
     GroupCluster(long seed, int storageMembers, int logMembers, int spares, Timing timing) {
+        this(seed, new Mixture(storageMembers, logMembers, 0), spares, timing);
+    }
+
+    GroupCluster(long seed, Mixture mixture, int spares, Timing timing) {
         this.random = new SplittableRandom(seed);
         this.timing = timing;
         this.limits = seed % 2 == 0 ? Limits.DEFAULT : SMALL;
-        for (int i = 0; i < storageMembers + logMembers; i++) {
-            NodeId id = new NodeId((i + 1L) << 48, i + 1);
-            members.add(new Member(id, i < storageMembers ? Member.Role.STORAGE : Member.Role.LOG));
+        for (Member.Role role : mixture.roles()) {
+            long number = members.size() + 1L;
+            members.add(new Member(new NodeId(number << 48, number), role));
         }
         for (Member member : members) {
             nodes.add(new SimulatedNode(member.node(), true));
@@ -101,6 +106,7 @@ final class GroupCluster {
             nowNanos = next.atNanos();
             next.action().run();
             checkOneServes();
+            durability.checkDisks();
         }
         nowNanos = until;
     }
@@ -112,7 +118,9 @@ final class GroupCluster {
                 serving++;
             }
         }
-        assertThat(serving).as("members that hold a lease at " + nowNanos).isLessThanOrEqualTo(1);
+        if (serving > 1) {
+            throw new AssertionError(serving + " members hold a lease at " + nowNanos);
+        }
     }
 
     @Nullable SimulatedNode serving() {
@@ -127,7 +135,7 @@ final class GroupCluster {
     }
 
     SimulatedNode node(NodeId id) {
-        return nodes.stream().filter(node -> node.id.equals(id)).findFirst().orElseThrow();
+        return nodes.get((int) id.low() - 1);
     }
 
     boolean isCut(NodeId from, NodeId to) {
@@ -168,14 +176,19 @@ final class GroupCluster {
         private final Map<NodeId, Long> heard = new HashMap<>();
         private @Nullable Leases leases;
         private @Nullable ReplicationGroup group;
-        private final List<GroupRecord> disk = new ArrayList<>();
-        private final List<GroupRecord> unsynced = new ArrayList<>();
+        final SimulatedWal wal = new SimulatedWal();
+        long syncMaxNanos = 2 * MILLIS;
+        boolean storeFlushes = true;
         private long issuedBefore;
         private boolean syncing;
         private long chain;
         private long appliedLsn;
         private Ballot appliedBallot = Ballot.NONE;
-        private long flushedLsn;
+        long flushedLsn;
+
+        /** The highest since the start, also of a store that was lost since. */
+        long flushedInRunLsn;
+
         private long flushedChain;
         private Ballot flushedBallot = Ballot.NONE;
         private long proposeChain;
@@ -189,6 +202,9 @@ final class GroupCluster {
         private boolean joining;
 
         private boolean joined;
+
+        /** The replica began on an empty disk in the place of a lost one. */
+        private boolean replaced;
 
         /** The replica has a log, and no items yet. */
         private boolean vacant;
@@ -213,6 +229,39 @@ final class GroupCluster {
 
         boolean takesPart() {
             return up && hosts;
+        }
+
+        boolean hasItems() {
+            return hosts && !joining && !vacant;
+        }
+
+        boolean hasLostLog() {
+            return replaced && wal.isEmpty();
+        }
+
+        /** Whether its store is at the end of all that is committed. */
+        boolean hasAppliedAll() {
+            return hasItems()
+                    && appliedLsn == chosen.lastKey()
+                    && Objects.equals(chain, chainAt.get(appliedLsn));
+        }
+
+        @Override
+        public String toString() {
+            return !takesPart()
+                    ? "%nnode %d takes no part".formatted(id.low())
+                    : "%nnode %d: items %b, log %d to %d, committed %d, applied %d, leader %d, members at %d %s, next %s"
+                            .formatted(
+                                    id.low(),
+                                    hasItems(),
+                                    group().baseLsn(),
+                                    group().lastLsn(),
+                                    group().committedLsn(),
+                                    appliedLsn,
+                                    group().leaderBallot().owner().low(),
+                                    group().configuration().lsn(),
+                                    Mixture.describe(group().configuration().members()),
+                                    Mixture.describe(group().configuration().successors()));
         }
 
         long clock() {
@@ -240,7 +289,7 @@ final class GroupCluster {
             incarnation++;
             double drift = timing.driftPpm() / 1e6;
             rate = 1 + (random.nextDouble() * 2 - 1) * drift;
-            unsynced.clear();
+            flushedInRunLsn = flushedLsn;
             appliedLsn = flushedLsn;
             appliedBallot = flushedBallot;
             chain = flushedChain;
@@ -252,7 +301,9 @@ final class GroupCluster {
                             nodes.stream().map(node -> node.id).toList(),
                             timing,
                             clock());
-            if (hosts && vacant) {
+            if (hasLostLog()) {
+                open(true).loseLog();
+            } else if (hosts && vacant) {
                 open(incarnation > 1).loseStore();
             } else if (hosts) {
                 open(incarnation > 1).startFrom(appliedLsn, appliedBallot, configuration);
@@ -262,14 +313,12 @@ final class GroupCluster {
         }
 
         private ReplicationGroup open(boolean recovered) {
-            RecoveredReplica durable = new RecoveredReplica();
-            disk.forEach(durable::replay);
             issuedBefore = 0;
             syncing = false;
             replica++;
             ReplicationGroup opened =
                     new ReplicationGroup(
-                            new ReplicationGroup.Origin(GROUP, hostedWith, durable, recovered),
+                            wal.recover(hostedWith, recovered),
                             limits,
                             Objects.requireNonNull(leases),
                             this);
@@ -321,11 +370,15 @@ final class GroupCluster {
             hosts = false;
             vacant = false;
             joined = false;
+            replaced = false;
             joining = false;
             group = null;
             replica++;
-            disk.clear();
-            unsynced.clear();
+            wal.clear();
+            emptyStore();
+        }
+
+        private void emptyStore() {
             appliedLsn = 0;
             appliedBallot = Ballot.NONE;
             chain = 0;
@@ -370,7 +423,7 @@ final class GroupCluster {
                     (200 + random.nextInt(800)) * MILLIS,
                     () -> {
                         if (runs(run)) {
-                            if (hosts && !joining && !vacant) {
+                            if (hasItems() && storeFlushes) {
                                 flushStore();
                             }
                             flushLater(run);
@@ -383,21 +436,48 @@ final class GroupCluster {
             flushedBallot = appliedBallot;
             flushedChain = chain;
             flushedConfiguration = configuration;
+            flushed();
             woken().onFlushed(flushedLsn);
             if (random.nextInt(3) == 0) {
                 group().checkpoint();
             }
         }
 
+        private void flushed() {
+            flushedInRunLsn = Math.max(flushedInRunLsn, flushedLsn);
+            durability.flushed(this);
+        }
+
         /** Loses what was not synced, or all of it but a prefix. */
         void crash() {
             up = false;
-            int kept = unsynced.isEmpty() ? 0 : random.nextInt(unsynced.size() + 1);
-            disk.addAll(unsynced.subList(0, kept));
-            unsynced.clear();
-            if (joined && disk.isEmpty()) {
+            int unsynced = wal.unsyncedRecords();
+            wal.sync(unsynced == 0 ? 0 : random.nextInt(unsynced + 1));
+            wal.loseUnsynced();
+            if (joined && wal.isEmpty()) {
                 forget(); // What the disk has is the word of the replica before.
+            } else if (hasLostLog()) {
+                loseDisk(hostedWith);
             }
+        }
+
+        /** The running replica gives its items up, and goes on with its log. */
+        void loseStore() {
+            woken().resign(clock());
+            emptyStore();
+            vacant = true;
+            group().loseStore();
+        }
+
+        /** The node, which is down, gets an empty disk and is told of the present members. */
+        void loseDisk(List<Member> present) {
+            forget();
+            promisedBefore = Ballot.NONE;
+            removedAtLsn = 0;
+            hostedWith = present;
+            hosts = true;
+            joining = true;
+            replaced = true;
         }
 
         private void sendToNode(NodeId to, NodeMessage message) {
@@ -433,6 +513,7 @@ final class GroupCluster {
 
         @Override
         public void send(NodeId to, GroupMessage message) {
+            durability.sending(this, message);
             SimulatedNode target = node(to);
             transmit(
                     () -> {
@@ -450,7 +531,7 @@ final class GroupCluster {
 
         @Override
         public void persist(GroupRecord record) {
-            unsynced.add(record);
+            wal.write(record, group());
             if (!syncing) {
                 syncing = true;
                 long written = replica;
@@ -463,18 +544,17 @@ final class GroupCluster {
                 return;
             }
             // What is written while the sync is under way waits for the next one.
-            int count = unsynced.size();
+            int count = wal.unsyncedRecords();
             after(
-                    100_000 + random.nextLong(2 * MILLIS),
+                    100_000 + random.nextLong(syncMaxNanos),
                     () -> {
                         if (!up || replica != written) {
                             return;
                         }
-                        disk.addAll(unsynced.subList(0, count));
-                        unsynced.subList(0, count).clear();
+                        wal.sync(count);
                         issuedBefore += count;
                         syncing = false;
-                        if (!unsynced.isEmpty()) {
+                        if (wal.unsyncedRecords() > 0) {
                             syncing = true;
                             after(0, () -> sync(written));
                         }
@@ -485,7 +565,9 @@ final class GroupCluster {
         @Override
         public void committed(LogEntry entry) {
             LogEntry before = chosen.putIfAbsent(entry.lsn(), entry);
-            if (before != null) {
+            if (before == null) {
+                durability.committed(this, entry);
+            } else {
                 assertThat(entry.ballot())
                         .as("agreement at " + entry.lsn())
                         .isEqualTo(before.ballot());
@@ -512,6 +594,7 @@ final class GroupCluster {
 
         @Override
         public void leadershipGained(Ballot ballot, long ballotStartLsn) {
+            durability.elected(this, ballot);
             leadersSeen++;
             this.ballotStartLsn = ballotStartLsn;
             proposeChain = 0;
@@ -548,11 +631,17 @@ final class GroupCluster {
                                 target.flushedConfiguration = copiedConfiguration;
                                 target.joining = false;
                                 target.vacant = false;
+                                target.flushed();
                                 target.woken()
                                         .onSnapshotInstalled(lsn, ballot, copiedConfiguration);
                             }
                         });
             }
+        }
+
+        boolean changeMembers(List<Member> wanted) {
+            durability.asked(this, wanted);
+            return woken().changeMembers(wanted, clock());
         }
 
         boolean propose() {
