@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,10 @@ final class RpcPeer {
     private final AtomicLong dropped = new AtomicLong();
     private final AtomicBoolean connecting = new AtomicBoolean();
     private final AtomicBoolean draining = new AtomicBoolean();
+
+    /** Threads that may have seen the connection open, and have not queued their message yet. */
+    private final AtomicInteger adding = new AtomicInteger();
+
     private volatile @Nullable Channel open;
     private volatile boolean closed;
 
@@ -127,12 +132,19 @@ final class RpcPeer {
      * @return false where it is certainly not going to arrive
      */
     boolean add(byte[] content, SendOrder order) {
-        if (open == null) {
-            dropped.incrementAndGet();
-            connect();
-            return false;
+        if (open != null) {
+            adding.incrementAndGet();
+            try {
+                if (open != null) {
+                    return take(content, order);
+                }
+            } finally {
+                adding.decrementAndGet();
+            }
         }
-        return take(content, order);
+        dropped.incrementAndGet();
+        connect();
+        return false;
     }
 
     /**
@@ -346,6 +358,18 @@ final class RpcPeer {
         private void sendLast(ChannelHandlerContext ctx) {
             open = null;
             stopping = ctx.channel();
+            sendLastOnceQueued(ctx);
+        }
+
+        /** The other node reads nothing behind the last frame, so no message may follow it. */
+        private void sendLastOnceQueued(ChannelHandlerContext ctx) {
+            if (!ctx.channel().isActive()) {
+                return;
+            }
+            if (adding.get() > 0) {
+                loop.schedule(() -> sendLastOnceQueued(ctx), 1, TimeUnit.MILLISECONDS);
+                return;
+            }
             ByteBuf batch = outbox.nextBatch(ctx.alloc());
             while (batch != null) {
                 ctx.write(batch);

@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
     private static final int COLLECTIONS = 3;
     private final ListAppender<ILoggingEvent> reports = new ListAppender<>();
+    private final ResourceLeakDetector.Level usualLevel = ResourceLeakDetector.getLevel();
 
     private static Logger logger() {
         return (Logger) LoggerFactory.getLogger(ResourceLeakDetector.class);
@@ -37,6 +38,8 @@ final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
             ByteBufAllocator.DEFAULT.heapBuffer().release();
         }
         logger().detachAppender(reports);
+        // Else each use of a buffer in later tests records a stack trace.
+        ResourceLeakDetector.setLevel(usualLevel);
         assertThat(reports.list).as("leaked buffers").isEmpty();
     }
 }

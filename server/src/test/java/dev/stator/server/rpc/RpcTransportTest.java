@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** Over real sockets of the loopback interface. */
@@ -391,6 +392,7 @@ class RpcTransportTest {
     }
 
     @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void whatIsSentToANodeThatStopsIsTakenOrUndelivered() throws Exception {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
         RpcTransport transport = transport(server.address(), PATIENT);
@@ -400,10 +402,16 @@ class RpcTransportTest {
         AtomicLong sent = new AtomicLong();
         Thread sender =
                 Thread.ofPlatform()
+                        .daemon()
                         .start(() -> {
-                            while (undelivered.isEmpty() && sent.get() < 1_000_000) {
-                                transport.send(message(sent.incrementAndGet()));
-                                underWay.countDown();
+                            // A sender that outruns the event loop would fill the whole queue.
+                            while (undelivered.isEmpty()) {
+                                if (sent.get() - received.size() < before) {
+                                    transport.send(message(sent.incrementAndGet()));
+                                    underWay.countDown();
+                                } else {
+                                    Thread.onSpinWait();
+                                }
                             }
                         });
         underWay.await();
