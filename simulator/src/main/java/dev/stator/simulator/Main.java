@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Exit code: 0 if nothing was violated, 1 if something was or an event that was asked"
-                    + " for never happened, 2 if the arguments are wrong.",
+                    + " for never happened, 2 if the arguments are wrong, 3 if the heap is too small.",
             "",
             "Examples:",
             "  stator-simulator --seed 17                  one history, line by line",
@@ -51,6 +51,7 @@ import picocli.CommandLine.Spec;
         })
 public final class Main implements Callable<Integer> {
     private static final int LINES_MAX = 2_000;
+    private static final int OUT_OF_MEMORY = 3;
     private static final int MIB_SHIFT = 20;
     private static final long NANOS_PER_MINUTE = 60_000_000_000L;
 
@@ -173,12 +174,18 @@ public final class Main implements Callable<Integer> {
         RunOptions options = options();
         PrintWriter out = spec().commandLine().getOut();
         Long only = seed;
-        boolean passed =
-                (only != null && seeds == null && minutes == null)
-                        ? runOne(only, options, out)
-                        : runMany(range(), options, out);
-        out.flush();
-        return passed ? 0 : 1;
+        try {
+            boolean passed =
+                    (only != null && seeds == null && minutes == null)
+                            ? runOne(only, options, out)
+                            : runMany(range(), options, out);
+            return passed ? 0 : 1;
+        } catch (HeapExhaustedException e) {
+            spec().commandLine().getErr().println("stator-simulator: " + e.getMessage());
+            return OUT_OF_MEMORY;
+        } finally {
+            out.flush();
+        }
     }
 
     private CommandSpec spec() {
@@ -266,7 +273,12 @@ public final class Main implements Callable<Integer> {
         if (options.size().isPresent()) {
             trace.omitGroups();
         }
-        Verdict verdict = new SimulationRun(theSeed, options, trace).run();
+        Verdict verdict;
+        try {
+            verdict = new SimulationRun(theSeed, options, trace).run();
+        } catch (OutOfMemoryError e) {
+            throw new HeapExhaustedException(theSeed, e);
+        }
         if (trace.linesOmitted() > 0) {
             out.println("… and " + trace.linesOmitted() + " lines more");
         }

@@ -42,6 +42,7 @@ final class SeedSweep {
     /**
      * @param goesOn whether another history is to be begun
      * @return the first verdict that failed, if any did
+     * @throws HeapExhaustedException if a history does not fit into the heap
      */
     Optional<Verdict> run(long firstSeed, long lastSeed, BooleanSupplier goesOn) {
         try (ExecutorService threads = Executors.newFixedThreadPool(jobs)) {
@@ -77,6 +78,9 @@ final class SeedSweep {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof OutOfMemoryError cause) {
+                throw new HeapExhaustedException(running.seed(), cause);
+            }
             verdict = Verdict.broken(running.seed(), e);
         }
         totals.add(verdict);

@@ -1,12 +1,15 @@
 package dev.stator.simulator;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class MainTest {
@@ -73,6 +76,29 @@ class MainTest {
     void aSizeBeyondTheLimitsIsRefused(String arguments, String reason) {
         assertThat(run(("--seed 1 " + arguments).split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(reason).hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--seed", "--seeds"})
+    void aHeapThatIsTooSmallIsNoViolation(String flag) throws Exception {
+        Process process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Xmx14m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Main.class.getName(),
+                                flag,
+                                "1")
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(output)
+                .contains("seed 1 has no verdict: the heap of")
+                .doesNotContain("VIOLATED");
+        assertThat(process.waitFor()).isEqualTo(3);
     }
 
     @Test

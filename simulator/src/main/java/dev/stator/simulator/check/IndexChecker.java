@@ -3,14 +3,17 @@ package dev.stator.simulator.check;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.capacity.IndexEntry;
 import dev.stator.model.table.IndexEntries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /**
@@ -20,9 +23,13 @@ import java.util.Set;
  */
 public final class IndexChecker implements CommittedWrites {
     private static final String NAME = "indexes";
+    private static final int LONG_TEXT_CHARS = 1_000;
 
     private final Violations violations;
     private final List<Item> images = new ArrayList<>();
+
+    /** Large items repeat one padding, which all their images share. */
+    private final Map<AttributeValue, AttributeValue> longTexts = new HashMap<>();
 
     /** By name; an index that is made anew under its name is the same to this checker. */
     private final Map<String, Entries> indexes = new HashMap<>();
@@ -54,8 +61,22 @@ public final class IndexChecker implements CommittedWrites {
     @Override
     public void committed(StoreWrite write) {
         if (write instanceof StoreWrite.Put(var _, StoreValue value)) {
-            images.add(StoredItem.parse(value).item());
+            images.add(withSharedTexts(StoredItem.parse(value).item()));
         }
+    }
+
+    private Item withSharedTexts(Item item) {
+        if (item.attributes().values().stream().noneMatch(IndexChecker::isLongText)) {
+            return item;
+        }
+        SequencedMap<String, AttributeValue> shared = new LinkedHashMap<>(item.attributes());
+        shared.replaceAll((_, value) ->
+                isLongText(value) ? longTexts.computeIfAbsent(value, first -> first) : value);
+        return new Item(shared);
+    }
+
+    private static boolean isLongText(AttributeValue value) {
+        return value instanceof AttributeValue.S(String text) && text.length() >= LONG_TEXT_CHARS;
     }
 
     /** What clients read of an index. */

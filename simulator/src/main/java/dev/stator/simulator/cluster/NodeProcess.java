@@ -377,6 +377,8 @@ final class NodeProcess {
         }
         try {
             action.run();
+        } catch (OutOfMemoryError e) {
+            throw e; // All nodes and checkers share the heap, so this says nothing about the node.
         } catch (RuntimeException | Error e) {
             fail(e);
         }

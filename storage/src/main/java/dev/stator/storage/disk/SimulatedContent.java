@@ -1,7 +1,7 @@
 package dev.stator.storage.disk;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -9,62 +9,36 @@ import java.util.random.RandomGenerator;
 final class SimulatedContent {
 
     private sealed interface Change {
-        record Write(int position, byte[] bytes) implements Change {}
+        void applyTo(SimulatedBytes target);
 
-        record Truncate(int size) implements Change {}
-    }
-
-    /** Bytes that grow; what lies between the old and the new end reads as zeros. */
-    private static final class Extent {
-        private byte[] bytes = new byte[0];
-        private int size;
-
-        void write(int position, byte[] source, int from, int length) {
-            if (length == 0) {
-                return;
-            }
-            int end = Math.addExact(position, length);
-            if (end > bytes.length) {
-                bytes = Arrays.copyOf(bytes, Math.max(end, bytes.length * 2));
-            }
-            System.arraycopy(source, from, bytes, position, length);
-            size = Math.max(size, end);
-        }
-
-        void truncate(int newSize) {
-            if (newSize < size) {
-                Arrays.fill(bytes, newSize, size, (byte) 0);
-                size = newSize;
+        record Write(int position, byte[] bytes) implements Change {
+            @Override
+            public void applyTo(SimulatedBytes target) {
+                target.write(position, bytes, 0, bytes.length);
             }
         }
 
-        void apply(Change change) {
-            switch (change) {
-                case Change.Write(var position, var source) ->
-                        write(position, source, 0, source.length);
-                case Change.Truncate(var newSize) -> truncate(newSize);
+        record Truncate(int size) implements Change {
+            @Override
+            public void applyTo(SimulatedBytes target) {
+                target.truncate(size);
             }
-        }
-
-        void copyFrom(Extent other) {
-            bytes = Arrays.copyOf(other.bytes, other.size);
-            size = other.size;
         }
     }
 
-    private final Extent cached = new Extent();
-    private final Extent durable = new Extent();
+    private final SimulatedBytes cached = new SimulatedBytes();
+    private final SimulatedBytes durable = new SimulatedBytes();
     private final List<Change> unsynced = new ArrayList<>();
     // Set once the cache holds what no sync will ever write: it then differs from the device.
     private boolean forgotten;
 
     int size() {
-        return cached.size;
+        return cached.size();
     }
 
-    /** What a running process reads; valid up to {@link #size}. */
-    byte[] bytes() {
-        return cached.bytes;
+    /** Fills the target with what a running process reads, below {@link #size}. */
+    void read(int position, ByteBuffer target) {
+        cached.read(position, target);
     }
 
     void write(int position, byte[] bytes) {
@@ -76,12 +50,12 @@ final class SimulatedContent {
     }
 
     private void change(Change change) {
-        cached.apply(change);
+        change.applyTo(cached);
         unsynced.add(change);
     }
 
     void sync() {
-        unsynced.forEach(durable::apply);
+        unsynced.forEach(change -> change.applyTo(durable));
         unsynced.clear();
     }
 
@@ -93,20 +67,20 @@ final class SimulatedContent {
 
     void flipBit(long bit) {
         int index = Math.toIntExact(bit / Byte.SIZE);
-        if (index >= cached.size) {
-            throw new IllegalArgumentException("bit " + bit + " of " + cached.size + " bytes");
+        if (index >= cached.size()) {
+            throw new IllegalArgumentException("bit " + bit + " of " + cached.size() + " bytes");
         }
         byte mask = (byte) (1 << (bit % Byte.SIZE));
-        cached.bytes[index] ^= mask;
-        if (index < durable.size) {
-            durable.bytes[index] ^= mask;
+        cached.flip(index, mask);
+        if (index < durable.size()) {
+            durable.flip(index, mask);
         }
     }
 
     void crash(RandomGenerator choices) {
         switch (choices.nextInt(4)) {
             case 0 -> {}
-            case 1 -> unsynced.forEach(durable::apply);
+            case 1 -> unsynced.forEach(change -> change.applyTo(durable));
             case 2 -> keepPrefix(choices);
             default -> keepSectors(choices);
         }
@@ -115,7 +89,7 @@ final class SimulatedContent {
 
     private void keepPrefix(RandomGenerator choices) {
         int whole = choices.nextInt(unsynced.size() + 1);
-        unsynced.subList(0, whole).forEach(durable::apply);
+        unsynced.subList(0, whole).forEach(change -> change.applyTo(durable));
         if (whole < unsynced.size() && unsynced.get(whole) instanceof Change.Write torn) {
             int kept = choices.nextInt(torn.bytes.length + 1);
             durable.write(torn.position, torn.bytes, 0, kept);
@@ -128,7 +102,7 @@ final class SimulatedContent {
                 case Change.Write write -> keepSectors(write, choices);
                 case Change.Truncate truncate -> {
                     if (choices.nextBoolean()) {
-                        durable.apply(truncate);
+                        truncate.applyTo(durable);
                     }
                 }
             }

@@ -105,7 +105,7 @@ final class SimulatedDirectoryHandle implements Disk {
             if (position + target.remaining() > content.size()) {
                 throw new EOFException(name + " ends at byte " + content.size());
             }
-            target.put(content.bytes(), (int) position, target.remaining());
+            content.read((int) position, target);
         }
 
         @Override

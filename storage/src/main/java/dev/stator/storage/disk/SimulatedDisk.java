@@ -2,7 +2,7 @@ package dev.stator.storage.disk;
 
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +137,9 @@ public final class SimulatedDisk {
     /** The content of a file as a running process sees it. */
     public byte[] content(String path) throws IOException {
         SimulatedContent content = file(path);
-        return Arrays.copyOf(content.bytes(), content.size());
+        byte[] bytes = new byte[content.size()];
+        content.read(0, ByteBuffer.wrap(bytes));
+        return bytes;
     }
 
     /** How many syncs of files have succeeded, for tests of how many a piece of work needs. */
