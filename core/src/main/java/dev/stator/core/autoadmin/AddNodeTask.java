@@ -42,7 +42,7 @@ final class AddNodeTask extends NodesTask {
         } else if (namesake.isPresent()) {
             fail(
                     new ApiError.Validation(
-                            "The cluster has a node '%s' with another data directory: drain and remove that one first, or choose another name"
+                            "The cluster has a node '%s' with another data directory: choose another name. If that directory is lost, start with an empty one and --disk-replaced"
                                     .formatted(added.name())));
         } else if (known.isPresent() && !isPlacedAs(known.get())) {
             fail(

@@ -81,7 +81,8 @@ final class AdminErrors {
     }
 
     static ApiError noSuchNode(String name) {
-        return new ApiError.Validation("The cluster has no node '" + name + "'");
+        return new ApiError.Validation(
+                "The cluster has no node '" + name + "': 'stator admin nodes' lists its nodes");
     }
 
     /** No other node has these roles, without which no cluster serves. */

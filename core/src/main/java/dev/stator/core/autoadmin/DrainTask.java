@@ -7,16 +7,30 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.error.ApiError;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Notes of a node that it is to lose its replicas to others, or no more. */
+/**
+ * Notes of a node that it is to lose its replicas to others, or no more. A node that runs is
+ * drained only while a successor answers. A dead one needs none: a replaced disk waits for it until
+ * it is drained, and the node of that disk may be its only successor.
+ */
 final class DrainTask extends NodesTask {
+    private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A successor has to have answered since this long before the request. */
+    private static final long ANSWER_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final DrainNode request;
+    private final long askedNanos;
 
     DrainTask(Tenure tenure, DrainNode request, Consumer<AdminResponse> reply) {
         super(tenure, reply);
         this.request = request;
+        this.askedNanos = tenure.nowNanos();
     }
 
     @Override
@@ -29,33 +43,75 @@ final class DrainTask extends NodesTask {
             fail(AdminErrors.noSuchNode(request.name()));
         } else if (named.get().leaves() == request.leaves()) {
             endUnchanged();
-        } else if (request.leaves()
-                && named.get().has(NodeRole.STORAGE)
-                && zonesWithout(named.get(), before) < Placement.REPLICAS) {
-            fail(
-                    new ApiError.Validation(
-                            "Without node '%s' there are nodes in %d zones that store items, and partitions have members in %d"
-                                    .formatted(
-                                            request.name(),
-                                            zonesWithout(named.get(), before),
-                                            Placement.REPLICAS)));
+        } else if (request.leaves() && named.get().has(NodeRole.STORAGE)) {
+            drainStorage(before, named.get());
         } else {
-            write(
-                    before,
-                    before.with(named.get().leaving(request.leaves())),
-                    "node '%s' is %s"
-                            .formatted(
-                                    request.name(),
-                                    request.leaves() ? "drained" : "drained no more"));
+            write(before, named.get());
         }
     }
 
-    /** In how many zones nodes are left that store items where this one leaves, too. */
-    private static long zonesWithout(ClusterNode leaving, NodeList nodes) {
-        return NodeList.with(NodeRole.STORAGE, nodes.nodes()).stream()
-                .filter(node -> !node.leaves() && !node.equals(leaving))
-                .map(ClusterNode::zone)
-                .distinct()
-                .count();
+    private void drainStorage(NodeList before, ClusterNode node) {
+        List<ClusterNode> staying =
+                NodeList.with(NodeRole.STORAGE, before.nodes()).stream()
+                        .filter(other -> !other.leaves() && !other.equals(node))
+                        .toList();
+        if (zones(staying) < Placement.REPLICAS) {
+            refuse(
+                    "Without node '%s' there are nodes in %d zones that store items, and partitions have members in %d: start another one with the role storage in zone %s first, with --join"
+                            .formatted(
+                                    node.name(), zones(staying), Placement.REPLICAS, node.zone()));
+        } else if (isAway(node)
+                || hasSuccessor(node, staying.stream().filter(this::hasAnswered).toList())
+                || new Occupancy(tenure()).isVacant(node.node())) {
+            write(before, node);
+        } else if (hasSuccessor(node, staying.stream().filter(other -> !isAway(other)).toList())) {
+            tenure().after(LOOK_AGAIN_NANOS, this::start); // It answers soon, or counts as away.
+        } else {
+            refuseForAbsent(node, staying.stream().filter(this::isAway).toList());
+        }
+    }
+
+    private void refuseForAbsent(ClusterNode node, List<ClusterNode> away) {
+        List<ClusterNode> inZone =
+                away.stream().filter(other -> other.zone().equals(node.zone())).toList();
+        String names =
+                (inZone.isEmpty() ? away : inZone)
+                        .stream()
+                                .map(other -> "'" + other.name() + "'")
+                                .collect(Collectors.joining(" or "));
+        refuse(
+                "No node that runs can take the replicas of node '%s': start %s first, or another node with the role storage in zone %s, with --join"
+                        .formatted(node.name(), names, node.zone()));
+    }
+
+    /** Whether every group finds a node in a zone where it has no other member. */
+    private static boolean hasSuccessor(ClusterNode node, List<ClusterNode> candidates) {
+        return candidates.stream().anyMatch(other -> other.zone().equals(node.zone()))
+                || zones(candidates) >= Placement.REPLICAS;
+    }
+
+    private static long zones(List<ClusterNode> nodes) {
+        return nodes.stream().map(ClusterNode::zone).distinct().count();
+    }
+
+    private boolean hasAnswered(ClusterNode node) {
+        return !isAway(node)
+                && tenure().feed().hasAnsweredAfter(node.node(), askedNanos - ANSWER_AGE_NANOS_MAX);
+    }
+
+    private boolean isAway(ClusterNode node) {
+        return tenure().feed().isAway(node.node());
+    }
+
+    private void write(NodeList before, ClusterNode node) {
+        write(
+                before,
+                before.with(node.leaving(request.leaves())),
+                "node '%s' is %s"
+                        .formatted(node.name(), request.leaves() ? "drained" : "drained no more"));
+    }
+
+    private void refuse(String reason) {
+        fail(new ApiError.Validation(reason));
     }
 }

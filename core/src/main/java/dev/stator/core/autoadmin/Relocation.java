@@ -63,6 +63,9 @@ final class Relocation {
     /** Nodes that are absent, of which it was said that nobody stands in for them. */
     private final Set<NodeId> unreplaced = new TreeSet<>();
 
+    /** Nodes that are given up, of which it was said that nobody takes their replicas. */
+    private final Set<NodeId> stranded = new TreeSet<>();
+
     /** Of the moves, those by which somebody gets the items. */
     private long copies;
 
@@ -120,6 +123,7 @@ final class Relocation {
                             isDone(move.getKey(), move.getValue())
                                     || (!mayMove && lacksMember(move.getValue())));
             unreplaced.removeIf(node -> !presence.isAbsent(node));
+            stranded.removeIf(node -> !presence.isGivenUp(node));
             if (!mayMove) {
                 nodes.nodes().forEach(node -> noteUnreplaced(node.node()));
             } else if (!isCalm) {
@@ -342,6 +346,11 @@ final class Relocation {
             tenure.journal()
                     .note(
                             "no node can stand in for node '%s': its groups go on with a member less"
+                                    .formatted(presence.name(node)));
+        } else if (!presence.isAway(node) && presence.isGivenUp(node) && stranded.add(node)) {
+            tenure.journal()
+                    .note(
+                            "no node can take the replicas of node '%s', which is drained: start a storage node in its zone"
                                     .formatted(presence.name(node)));
         }
     }

@@ -39,10 +39,7 @@ final class RemoveNodeTask extends NodesTask {
         } else if (named.isEmpty()) {
             fail(AdminErrors.noSuchNode(request.name()));
         } else if (named.get().roles().hostReplicas() && !isDrained(named.get())) {
-            fail(
-                    new ApiError.Validation(
-                            "Node '%s' is not drained: what it has must go to others first"
-                                    .formatted(request.name())));
+            fail(new ApiError.Validation(notDrained(named.get())));
         } else if (!needed.isEmpty()) {
             fail(AdminErrors.onlyOne(request.name(), needed));
         } else if (!named.get().has(NodeRole.STORAGE)
@@ -56,6 +53,14 @@ final class RemoveNodeTask extends NodesTask {
                             new PartitionRequest.FindKeptChanges(),
                             answer -> answered(answer, before, named.get()));
         }
+    }
+
+    private static String notDrained(ClusterNode node) {
+        return node.leaves()
+                ? "Node '%s' is not drained yet: wait until 'stator admin nodes' shows no replica on it; 'stator admin events' tells what holds them up"
+                        .formatted(node.name())
+                : "Node '%1$s' is not drained: run 'stator admin drain %1$s' first, so that its replicas go to others"
+                        .formatted(node.name());
     }
 
     private boolean isDrained(ClusterNode node) {

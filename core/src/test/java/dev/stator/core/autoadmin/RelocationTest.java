@@ -311,6 +311,47 @@ class RelocationTest {
         assertThat(world.ask(new ListNodes()).toString()).doesNotContain("leaves=true");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {600, 10_000})
+    void aNodeIsNotDrainedWhileItsOnlySuccessorIsDead(int deadMillis) {
+        begin();
+        join();
+        world.crash(NODE_D);
+        world.run(deadMillis);
+        assertThat(world.ask(new DrainNode(ALPHA, true)).toString())
+                .contains("No node that runs can take the replicas", "start 'delta' first");
+        assertThat(world.ask(new ListNodes()).toString()).doesNotContain("leaves=true");
+
+        world.restart(NODE_D);
+        world.run(1_000);
+        assertThat(world.ask(new DrainNode(ALPHA, true)).toString()).contains("leaves=true");
+    }
+
+    /** The successor may have a replaced disk, which waits for the dead node until then. */
+    @Test
+    void aDeadNodeIsDrainedWhileItsSuccessorIsAway() {
+        begin();
+        join();
+        world.crash(NODE_A);
+        world.crash(NODE_D);
+        world.run(3_000);
+        assertThat(world.ask(new DrainNode(ALPHA, true)).toString()).contains("leaves=true");
+    }
+
+    @Test
+    void itIsSaidOnceThatADrainHasLostItsSuccessor() {
+        begin();
+        world.changesMembers = false;
+        join();
+        world.ask(new DrainNode(ALPHA, true));
+        world.crash(NODE_D);
+        world.run(20_000);
+        assertThat(events())
+                .containsOnlyOnce("no node can take the replicas of node '%s'".formatted(ALPHA));
+        assertThat(world.ask(new RemoveNode(ALPHA)).toString())
+                .contains("is not drained yet", "'stator admin events'");
+    }
+
     private Set<Member> wantedMembers() {
         return sent(ChangeMembers.class).stream()
                 .flatMap(asked -> ((ChangeMembers) asked).members().stream())
