@@ -91,6 +91,36 @@ class ReplacedDiskTest {
         }
     }
 
+    @Test
+    void twoNodesWithNewDisksSayWhyTheyCannotBeFilledAndWhatHelps() throws Exception {
+        ThreeProcesses cluster = new ThreeProcesses(directory);
+        try {
+            for (String name : ThreeProcesses.NAMES) {
+                cluster.start(name);
+            }
+            cluster.createTable(TABLE);
+            cluster.kill("beta", "gamma");
+            Files.move(directory.resolve("beta"), directory.resolve("found"));
+            delete(directory.resolve("gamma"));
+            cluster.startWithNewDisk("beta");
+            URI metrics = cluster.startWithNewDisk("gamma");
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() ->
+                            assertThat(cluster.output("gamma"))
+                                    .containsPattern("ERROR.* of \\[beta] are lost as well")
+                                    .contains("Do not empty those of [alpha]"));
+
+            cluster.kill("beta");
+            delete(directory.resolve("beta"));
+            Files.move(directory.resolve("found"), directory.resolve("beta"));
+            cluster.start("beta");
+            await().atMost(PATIENCE).until(() -> whole(metrics) >= 5);
+        } finally {
+            cluster.stop();
+        }
+    }
+
     /** The file of alpha lists gamma, which is gone, and not giga, which has never heard alpha. */
     @Test
     void aDiskIsFilledAfterAnotherHostWasReplaced() throws Exception {

@@ -67,6 +67,13 @@ final class NodeCommand implements Callable<Integer> {
                             "Join the cluster of the other nodes in the file where this node is in none. The file may list"
                                     + " some of them only.")
                     .build();
+    private final OptionSpec newZone =
+            OptionSpec.builder("--new-zone")
+                    .type(boolean.class)
+                    .description(
+                            "With --join: join although the cluster has no node in this node's zone. Partitions then have"
+                                    + " replicas in that zone, so it must fail apart from the others.")
+                    .build();
     private final OptionSpec role =
             OptionSpec.builder("--role")
                     .type(List.class)
@@ -98,6 +105,7 @@ final class NodeCommand implements Callable<Integer> {
                         .addOption(dataDir)
                         .addOption(diskReplaced)
                         .addOption(join)
+                        .addOption(newZone)
                         .addOption(role)
                         .addOption(metricsPort)
                         .addOption(logLevel);
@@ -155,6 +163,10 @@ final class NodeCommand implements Callable<Integer> {
         LogSetup.setLevel(logLevel.getValue());
         Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
+        boolean addsZone = Boolean.TRUE.equals(newZone.getValue());
+        if (addsZone && !whenEmpty().mayJoin()) {
+            throw new ConfigException("--new-zone is for a node that joins a cluster: add --join");
+        }
         Path file = config.getValue();
         NodeConfig read =
                 ConfigFile.read(file)
@@ -165,7 +177,8 @@ final class NodeCommand implements Callable<Integer> {
                                         Optional.ofNullable(metricsPort.getValue()),
                                         whenEmpty(),
                                         Optional.ofNullable(role.<List<NodeRole>>getValue())
-                                                .map(NodeRoles::new)));
+                                                .map(NodeRoles::new),
+                                        addsZone));
         return ServerRun.run(
                         () -> launcher.start(read),
                         server -> Announcement.node(read, server).forEach(console.out()::println),

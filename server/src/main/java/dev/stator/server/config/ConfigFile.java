@@ -185,12 +185,19 @@ public final class ConfigFile {
         if (zones.size() != ZONES && !flags.whenEmpty().mayJoin()) {
             throw top.refuse(
                     "nodes",
-                    "are in %d zones (%s), expected %d: a table has a replica in each of three zones"
+                    "are in %d zones (%s), expected %d: a table has a replica in each of three zones. For a cluster that exists, add --join"
                             .formatted(zones.size(), String.join(", ", zones), ZONES));
         }
         try {
             return new NodeConfig(
-                    name, nodes, access, metrics, featureLevel, rpcTls, flags.whenEmpty());
+                    name,
+                    nodes,
+                    access,
+                    metrics,
+                    featureLevel,
+                    rpcTls,
+                    flags.whenEmpty(),
+                    flags.addsZone());
         } catch (ConfigException e) {
             throw new ConfigException(fileName + ": " + e.line());
         }

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param featureLevel that the cluster is not to go beyond; empty for none
  * @param rpcTls how connections between nodes are secured; empty to leave them plain
  * @param whenEmpty what follows where the data directory is empty
+ * @param addsZone whether the node may join in a zone that the cluster does not have
  */
 public record NodeConfig(
         String name,
@@ -20,7 +21,8 @@ public record NodeConfig(
         Optional<Endpoint> metrics,
         Optional<Integer> featureLevel,
         Optional<RpcTlsConfig> rpcTls,
-        EmptyDirectory whenEmpty) {
+        EmptyDirectory whenEmpty,
+        boolean addsZone) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -44,7 +46,8 @@ public record NodeConfig(
                 metrics,
                 featureLevel,
                 Optional.empty(),
-                EmptyDirectory.FORMS_CLUSTER);
+                EmptyDirectory.FORMS_CLUSTER,
+                false);
     }
 
     /** The node that this process is. */

@@ -12,18 +12,29 @@ import java.util.stream.Collectors;
  * The flags of {@code stator node}, as far as they were given; they win over the file.
  *
  * @param roles of this node
+ * @param addsZone whether the node may join in a zone that the cluster does not have
  */
 public record NodeFlags(
         Optional<Path> dataDir,
         Optional<Integer> metricsPort,
         EmptyDirectory whenEmpty,
-        Optional<NodeRoles> roles) {
+        Optional<NodeRoles> roles,
+        boolean addsZone) {
     public static final NodeFlags NONE =
             new NodeFlags(
                     Optional.empty(),
                     Optional.empty(),
                     EmptyDirectory.FORMS_CLUSTER,
                     Optional.empty());
+
+    /** The flags of a node that adds no zone. */
+    public NodeFlags(
+            Optional<Path> dataDir,
+            Optional<Integer> metricsPort,
+            EmptyDirectory whenEmpty,
+            Optional<NodeRoles> roles) {
+        this(dataDir, metricsPort, whenEmpty, roles, false);
+    }
 
     /** The role of a word, as flags and the file have it. */
     public static NodeRole role(String word) {

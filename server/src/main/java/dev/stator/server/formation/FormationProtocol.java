@@ -42,6 +42,12 @@ public final class FormationProtocol {
 
     private static final NodeId NOBODY = new NodeId(0, 0);
 
+    /**
+     * A node that is refused gives its new identity up. So a genesis lists only nodes that were
+     * heard within so many ticks.
+     */
+    static final int FRESH_TICKS = 15;
+
     private final String name;
     private final NodeId node;
     private final List<String> names;
@@ -52,6 +58,8 @@ public final class FormationProtocol {
     private final UUID freshClusterId;
     private final Port port;
     private final Map<String, Hello> heard = new LinkedHashMap<>();
+    private final Map<String, Long> heardAtTick = new LinkedHashMap<>();
+    private long ticks;
     private Optional<Genesis> genesis;
     private boolean writing;
 
@@ -98,6 +106,7 @@ public final class FormationProtocol {
 
     /** To be called now and then while the cluster is not formed everywhere: hellos may be lost. */
     public void onTick() {
+        ticks++;
         for (String other : names) {
             Hello last = heard.get(other);
             boolean settled = genesis.isPresent() && last != null && last.genesis().isPresent();
@@ -132,6 +141,7 @@ public final class FormationProtocol {
             return;
         }
         heard.put(hello.name(), hello);
+        heardAtTick.put(hello.name(), ticks);
         if (hello.answered()) {
             port.send(hello.name(), hello(hello.name(), false));
         }
@@ -155,16 +165,20 @@ public final class FormationProtocol {
                                                 theirs.founder(name)
                                                         .map(f -> f.node().toString())
                                                         .orElse("none"))
-                                + " this directory is a new node and not a member; --join makes it one");
+                                + " this directory is not a member: give the node its own directory, or add --disk-replaced if that is lost");
             }
         } else if (heard.size() == names.size() - 1) {
             Optional<String> lack = FirstMembers.lack(zones, rolesOfAll());
             if (lack.isPresent()) {
                 port.refused(lack.get());
-            } else if (names.getFirst().equals(name)) {
+            } else if (names.getFirst().equals(name) && areAllFresh()) {
                 makeGenesis();
             }
         }
+    }
+
+    private boolean areAllFresh() {
+        return heardAtTick.values().stream().allMatch(tick -> ticks - tick <= FRESH_TICKS);
     }
 
     private Map<String, NodeRoles> rolesOfAll() {

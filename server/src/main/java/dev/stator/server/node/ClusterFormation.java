@@ -114,8 +114,13 @@ final class ClusterFormation {
         }
     }
 
-    /** Waits, without bound, until this node belongs to a cluster. */
-    Genesis await(RpcServer server) throws StartException, IOException, InterruptedException {
+    /**
+     * Waits, without bound, until this node belongs to a cluster.
+     *
+     * @param check repeated meanwhile: members that were down at first ignore a stranger's hellos
+     */
+    Genesis await(RpcServer server, Standing.Check check)
+            throws StartException, IOException, InterruptedException {
         server.onHello(hellos::offer);
         long toldAt = System.nanoTime();
         long tickAt = toldAt;
@@ -130,6 +135,7 @@ final class ClusterFormation {
                 throw new StartException(new StartFailure.NotInCluster(refusal.get()));
             }
             if (System.nanoTime() - toldAt > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS)) {
+                var _ = check.run();
                 toldAt = System.nanoTime();
                 LOG.info("waiting for all of {} to form a cluster", addresses.keySet());
             }

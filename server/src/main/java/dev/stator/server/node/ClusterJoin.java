@@ -13,6 +13,7 @@ import dev.stator.server.rpc.RpcServer;
 import dev.stator.storage.disk.DurableFile;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -52,8 +53,13 @@ final class ClusterJoin {
                         .isEmpty();
     }
 
-    /** Waits, without bound, until a member has answered. */
-    void run(RpcServer server) throws StartException, IOException, InterruptedException {
+    /**
+     * Waits, without bound, until a member has answered.
+     *
+     * @param check made before each request: the control plane accepts any zone
+     */
+    void run(RpcServer server, Standing.Check check)
+            throws StartException, IOException, InterruptedException {
         server.onHello(answers::offer);
         byte[] ask = new JoinMessage.Ask(self(config, files.nodeId())).encode();
         long saidAt = System.nanoTime() - SAY_EVERY_NANOS;
@@ -63,8 +69,9 @@ final class ClusterJoin {
                 saidAt = System.nanoTime();
                 LOG.info("node {} asks to join the cluster", config.name());
             }
+            boolean mayAsk = check.run() != Standing.UNKNOWN;
             for (var other : config.nodes()) {
-                if (!other.name().equals(config.name())) {
+                if (mayAsk && !other.name().equals(config.name())) {
                     sender.send(other.name(), other.rpc().resolve(), ask);
                 }
             }
@@ -100,12 +107,33 @@ final class ClusterJoin {
             throw failure(refused);
         }
         if (answer instanceof JoinMessage.Welcome welcome) {
+            refuseOtherCluster(welcome);
             enter(files, welcome);
             LOG.info(
                     "node {} has joined cluster {} by way of {}",
                     config.name(),
                     welcome.genesis().clusterId(),
                     welcome.name());
+        }
+    }
+
+    /** The groups of two clusters have the same numbers, so no directory serves in both. */
+    private void refuseOtherCluster(JoinMessage.Welcome welcome)
+            throws StartException, IOException {
+        Optional<UUID> other =
+                new DurableFile(files.disk(), ClusterFormation.GENESIS_FILE)
+                        .read()
+                        .map(genesis -> Genesis.decode(genesis).clusterId())
+                        .filter(own -> !own.equals(welcome.genesis().clusterId()));
+        if (other.isPresent()) {
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "the data directory %s belongs to cluster %s, but node '%s' to another one: drain and remove '%s' there, then start with an empty directory and --join"
+                                    .formatted(
+                                            config.self().dataDir(),
+                                            other.get(),
+                                            welcome.name(),
+                                            config.name())));
         }
     }
 

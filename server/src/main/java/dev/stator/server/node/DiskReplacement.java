@@ -14,11 +14,10 @@ import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.rpc.HelloSender;
 import dev.stator.server.rpc.RpcServer;
-import dev.stator.storage.disk.Disk;
-import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +60,9 @@ final class DiskReplacement {
     private static final RunHistory UNHEARD = new RunHistory(1, List.of(0L));
 
     private final NodeConfig config;
+    private final DataDirectory directory;
     private final HelloSender sender;
+    private final Standing.Check check;
     private final BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>(ANSWERS_MAX);
     private final SortedMap<String, Tell> told = new TreeMap<>();
     private final Set<String> unformed = new TreeSet<>();
@@ -74,14 +75,18 @@ final class DiskReplacement {
 
     private Optional<Welcome> welcome = Optional.empty();
     private long listAskedAtNanos = System.nanoTime() - LIST_EVERY_NANOS;
+    private Standing standing = Standing.UNKNOWN;
     private int round;
     private int welcomedInRound;
 
     /** In which a node has first said that it knows no such member; or zero. */
     private int strangerInRound;
 
-    DiskReplacement(NodeConfig config, HelloSender sender) {
+    DiskReplacement(
+            NodeConfig config, DataDirectory directory, HelloSender sender, Standing.Check check) {
         this.config = config;
+        this.directory = directory;
+        this.check = check;
         this.sender = sender;
         config.nodes().forEach(node -> others.put(node.name(), List.of(node.rpc())));
         others.remove(config.name());
@@ -95,18 +100,23 @@ final class DiskReplacement {
     Optional<Welcome> run(RpcServer server)
             throws StartException, IOException, InterruptedException {
         server.onHello(answers::offer);
-        long saidAt = System.nanoTime() - SAY_EVERY_NANOS;
-        while (!isAnswered()) {
-            if (isNew()) {
+        long sayAtNanos = System.nanoTime();
+        while (true) {
+            boolean isDue = System.nanoTime() - sayAtNanos >= 0;
+            if (isDue || isAnswered() || (standing == Standing.UNKNOWN && !told.isEmpty())) {
+                standing = check.run();
+            }
+            if (standing == Standing.LISTED || (!isAnswered() && isNew())) {
                 return Optional.empty();
             }
+            if (isAnswered() && standing != Standing.UNKNOWN) {
+                break;
+            }
             List<String> missing = missing();
-            if (System.nanoTime() - saidAt >= SAY_EVERY_NANOS) {
-                saidAt = System.nanoTime();
-                LOG.info(
-                        "{} was empty: asking {} what it was",
-                        config.self().dataDir(),
-                        missing.isEmpty() ? "the control plane" : missing);
+            if (isDue) {
+                sayAtNanos =
+                        System.nanoTime() + (round == 0 ? SAY_EVERY_NANOS / 2 : SAY_EVERY_NANOS);
+                sayWhatIsAwaited(missing);
             }
             ask(missing);
             long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ASK_EVERY_MILLIS);
@@ -120,6 +130,34 @@ final class DiskReplacement {
         return welcome;
     }
 
+    private void sayWhatIsAwaited(List<String> missing) {
+        List<String> empty = missing.stream().filter(emptied::contains).toList();
+        List<String> silent = missing.stream().filter(name -> !emptied.contains(name)).toList();
+        Path path = config.self().dataDir();
+        if (told.isEmpty()) {
+            LOG.info("{} was empty: asking {} what it was", path, missing);
+        } else if (welcome.isEmpty() && !empty.isEmpty()) {
+            LOG.error(
+                    "node {} cannot be filled: the data directories of {} are lost as well, and the control plane has no quorum."
+                            + " Do not empty those of {}: they may hold the last copies."
+                            + " Put one of the lost directories back as it was when its node last ran{}",
+                    config.name(),
+                    empty,
+                    told.keySet(),
+                    silent.isEmpty() ? "" : ", or start " + silent);
+        } else if (welcome.isEmpty()) {
+            LOG.warn(
+                    "{} cannot be filled while the control plane does not answer: start the nodes that are down{}",
+                    path,
+                    silent.isEmpty() ? "" : "; no answer has come from " + silent);
+        } else {
+            LOG.warn(
+                    "{} cannot be filled before {} have answered: start them, or drain those that are dead",
+                    path,
+                    silent);
+        }
+    }
+
     /** Those who have answered are asked again in turn: a node that is missing may be drained. */
     private void ask(List<String> missing) {
         round++;
@@ -130,9 +168,13 @@ final class DiskReplacement {
         }
     }
 
-    /** Only right after a node has known the member: one that was removed would join again. */
+    /**
+     * Only right after a node has known the member: one that was removed would join again. And only
+     * after the check: the request takes the member's address from a namesake that runs.
+     */
     private void askForList(Tell tell) {
         if (tell.level() >= FeatureLevel.NODES_JOIN
+                && standing != Standing.UNKNOWN
                 && strangerInRound == 0
                 && System.nanoTime() - listAskedAtNanos >= LIST_EVERY_NANOS) {
             listAskedAtNanos = System.nanoTime();
@@ -174,7 +216,8 @@ final class DiskReplacement {
      * list may have an old address. Not every time: earlier versions read no such question.
      */
     private String ownAddress() {
-        boolean tells = config.whenEmpty().mayJoin() || (welcome.isPresent() && round % 2 == 0);
+        boolean mayBeRead = welcome.isPresent() || standing == Standing.UNLISTED;
+        boolean tells = config.whenEmpty().mayJoin() || (mayBeRead && round % 2 == 0);
         return tells ? config.self().rpc().toString() : "";
     }
 
@@ -262,10 +305,9 @@ final class DiskReplacement {
                         .max(Comparator.comparingLong(RunHistory::incarnation))
                         .orElse(UNHEARD);
         long lastGroup = all.stream().mapToLong(Tell::lastGroup).max().orElseThrow();
-        try (Disk disk = FileDisk.open(config.self().dataDir())) {
-            UUID node = new UUID(first.node().high(), first.node().low());
-            Replacement.prepare(disk, node, lastRun, lastGroup);
-        }
+        directory.deleteIdentity();
+        UUID node = new UUID(first.node().high(), first.node().low());
+        Replacement.prepare(directory.disk(), node, lastRun, lastGroup);
         LOG.warn("{} was empty: it is filled from the other nodes", config.self().dataDir());
     }
 }

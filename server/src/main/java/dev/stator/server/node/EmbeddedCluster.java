@@ -62,6 +62,7 @@ final class EmbeddedCluster implements RunningServer {
                         .name("load-native")
                         .start(RocksPartitionStore::loadNativeLibrary);
         try {
+            checkListeners(config);
             Genesis genesis = zones.open();
             List<ClusterNode> cluster = genesis.nodes();
             Routers routers =
@@ -115,6 +116,16 @@ final class EmbeddedCluster implements RunningServer {
                 nodes.all(),
                 hearing,
                 (request, then) -> routers.administer(watchLoop, request, then));
+    }
+
+    /** A second start of the same server is told of the directory, not of the port. */
+    private void checkListeners(EmbeddedConfig config) throws StartException {
+        try {
+            StartFailures.checkListeners(config.http(), config.access(), config.metrics());
+        } catch (StartException cannotListen) {
+            zones.refuseIfInUse();
+            throw cannotListen;
+        }
     }
 
     /** Before any client is served; what is half loaded is completed next time. */

@@ -50,24 +50,33 @@ final class KnownNodes {
 
     /**
      * Refuses a directory that is not, or no more, that of the configured node, or that cannot have
-     * its roles.
+     * its zone or roles.
      */
     void checkPlaceOf(NodeConfig config, NodeId self) throws StartException {
-        Optional<String> name = nameOf(self);
-        if (name.isEmpty()) {
+        checkNameOf(config, self);
+        Optional<ClusterNode> known = present.find(self);
+        if (known.isEmpty()) {
             throw new StartException(
-                    new StartFailure.NotInCluster(
-                            "node '%s' was taken out of the cluster: with --join it joins it again"
-                                    .formatted(config.name())));
+                    new StartFailure.NotInCluster(StartRules.takenOut(config.name())));
         }
-        if (!name.get().equals(config.name())) { // The others look for it under that name.
+        if (!known.get().zone().equals(config.self().zone())) {
             throw new StartException(
                     new StartFailure.NotInCluster(
-                            "the data directory %s is that of node '%s', not of '%s': a node keeps its name"
+                            StartRules.otherZone(known.get(), config.self().zone())));
+        }
+        checkRolesOf(config, known.get());
+    }
+
+    /** Refuses the directory of a node that the others look for under another name. */
+    void checkNameOf(NodeConfig config, NodeId self) throws StartException {
+        Optional<String> name = nameOf(self).filter(listed -> !listed.equals(config.name()));
+        if (name.isPresent()) {
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "the data directory %s is that of node '%s', not of '%s': a node keeps its name, so correct the name or the directory"
                                     .formatted(
                                             config.self().dataDir(), name.get(), config.name())));
         }
-        checkRolesOf(config, present.find(self).orElseThrow());
     }
 
     private void checkRolesOf(NodeConfig config, ClusterNode known) throws StartException {

@@ -10,14 +10,18 @@ import dev.stator.replication.NodeId;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.formation.Inquiry;
+import dev.stator.server.formation.Inquiry.Activity;
 import dev.stator.server.formation.JoinMessage;
 import dev.stator.storage.identity.RunHistory;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What a node does for those that come to its cluster, and for members with a new disk. */
@@ -46,6 +50,27 @@ final class Newcomers implements ClusterFormation.Reception {
         this.addresses = addresses;
         this.node = node;
         this.controlPlane = controlPlane;
+    }
+
+    /**
+     * Answers the inquiry of a starting node.
+     *
+     * @param activityOf finds out whether another node runs
+     */
+    CompletableFuture<Inquiry> answerInquiry(
+            String asking, Function<NodeId, CompletableFuture<Activity>> activityOf) {
+        NodeList present = nodes.present();
+        Optional<ClusterNode> namesake = present.named(asking);
+        List<String> zones =
+                present.nodes().stream().map(ClusterNode::zone).distinct().sorted().toList();
+        CompletableFuture<Activity> activity =
+                asking.equals(name)
+                        ? CompletableFuture.completedFuture(Activity.RUNNING)
+                        : namesake.map(known -> activityOf.apply(known.node()))
+                                .orElse(CompletableFuture.completedFuture(Activity.DISCONNECTED));
+        return activity.thenApply(heard ->
+                new Inquiry.InCluster(
+                        name, genesis.clusterId(), present.version(), namesake, heard, zones));
     }
 
     @Override

@@ -8,14 +8,13 @@ import dev.stator.server.runtime.StreamProperties;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeLogOptions;
-import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskSpace;
 import dev.stator.storage.disk.DurableFile;
-import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.VolatileDisk;
 import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.identity.PeerRuns;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
@@ -60,6 +59,7 @@ public final class NodeFiles implements AutoCloseable {
             "lost".equals(System.getProperty("stator.unsynced"));
 
     private final Disk disk;
+    private final Optional<DataDirectory> locked;
     private final Optional<Path> path;
     private final boolean hostReplicas;
     private final RunHistory runs;
@@ -67,15 +67,16 @@ public final class NodeFiles implements AutoCloseable {
     private NodeIdentity identity;
     private volatile boolean waitsForRoom;
 
-    private NodeFiles(Disk disk, Optional<Path> path, boolean hostReplicas) throws IOException {
+    private NodeFiles(Disk disk, Optional<DataDirectory> locked, boolean hostReplicas)
+            throws IOException {
         this.disk = disk;
-        this.path = path;
+        this.locked = locked;
+        this.path = locked.map(DataDirectory::path);
         this.hostReplicas = hostReplicas;
         this.identity = NodeIdentity.openOrMint(disk, UUID.randomUUID());
         Optional<byte[]> forgetful = new DurableFile(disk, FORGETFUL_FILE).read();
         if (forgetful.isPresent()) {
-            throw new DamagedFileException(
-                    FORGETFUL_FILE, new String(forgetful.get(), StandardCharsets.UTF_8));
+            throw new OlderCopyException(new String(forgetful.get(), StandardCharsets.UTF_8));
         }
         this.runs = RunHistory.begin(disk, identity.initialized(), new SecureRandom().nextLong());
         this.peerRuns = PeerRuns.open(new WaitingDisk(disk, () -> waitsForRoom));
@@ -83,23 +84,29 @@ public final class NodeFiles implements AutoCloseable {
 
     /** Opens a directory, and makes it a new node's where it is empty. */
     public static NodeFiles open(Path directory) throws IOException {
-        return open(directory, true);
+        DataDirectory locked = DataDirectory.lock(directory);
+        try {
+            return open(locked, true);
+        } catch (IOException | RuntimeException e) {
+            locked.restore(true);
+            locked.close();
+            throw e;
+        }
     }
 
     /**
-     * The same for a node that perhaps has no replicas.
+     * The same for a directory that is locked already, and a node that perhaps has no replicas.
      *
      * @param hostReplicas whether it may have some
      */
-    static NodeFiles open(Path directory, boolean hostReplicas) throws IOException {
-        FileDisk.createDirectories(directory);
-        Disk disk = FileDisk.open(directory);
-        try {
-            return new NodeFiles(withLosses(disk), Optional.of(directory), hostReplicas);
-        } catch (IOException | RuntimeException e) {
-            disk.close();
-            throw e;
-        }
+    static NodeFiles open(DataDirectory locked, boolean hostReplicas) throws IOException {
+        locked.noteStateBeforeRun();
+        return new NodeFiles(withLosses(locked.disk()), Optional.of(locked), hostReplicas);
+    }
+
+    /** The start is refused before any other node has heard of it: takes back what it wrote. */
+    void restore() {
+        locked.ifPresent(directory -> directory.restore(true));
     }
 
     /**
@@ -135,6 +142,10 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     public NodeId nodeId() {
+        return nodeId(identity);
+    }
+
+    static NodeId nodeId(NodeIdentity identity) {
         return new NodeId(
                 identity.id().getMostSignificantBits(), identity.id().getLeastSignificantBits());
     }

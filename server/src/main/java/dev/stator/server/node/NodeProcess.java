@@ -14,7 +14,6 @@ import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.formation.Genesis;
-import dev.stator.server.formation.JoinMessage;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.memory.MemoryBudget;
@@ -30,7 +29,7 @@ import dev.stator.server.runtime.MonotonicClock;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.transport.Transport;
-import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
@@ -38,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +68,9 @@ final class NodeProcess implements RunningServer {
     /** What was started, to be closed the other way round. */
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
+    /** The directory, for as long as no other node can have heard of this run. */
+    private Optional<DataDirectory> restorable = Optional.empty();
+
     private final ClientListener http;
     private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
 
@@ -86,22 +89,50 @@ final class NodeProcess implements RunningServer {
         try {
             this.http = start();
         } catch (IOException e) {
+            StartException failure = StartFailures.ofNodeDirectory(config.self().dataDir(), e);
+            restorable.ifPresent(directory -> directory.restore(false));
             close();
-            throw StartFailures.ofDirectory(config.self().dataDir(), e);
+            throw failure;
         } catch (StartException | InterruptedException | RuntimeException e) {
+            restorable.ifPresent(directory -> directory.restore(e instanceof StartException));
             close();
             throw e;
         }
     }
 
     private ClientListener start() throws StartException, IOException, InterruptedException {
-        NodeFiles files = openFiles();
+        DataDirectory directory = lockDirectory();
         NodeThreads threads = startThreads();
         MultiThreadIoEventLoopGroup group = threads.rpc();
         RpcServer rpc = listenForNodes(group);
         parts.push(rpc);
-        ClusterFormation formation = formation(files, rpc, group);
-        Genesis genesis = formation.await(rpc);
+        StartFailures.checkListeners(config.self().http(), config.access(), config.metrics());
+        ClusterEntry entry =
+                new ClusterEntry(config, directory, rpc, new HelloSender(group, security.tls()));
+        NodeFiles files = entry.openFiles();
+        parts.push(files);
+        security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
+        return run(entry.enter(files, ShardCount.offered(config, processors)), files, rpc, threads);
+    }
+
+    private DataDirectory lockDirectory() throws IOException {
+        if (config.self().roles().hostReplicas()) {
+            RocksPartitionStore.loadNativeLibrary();
+        }
+        DataDirectory directory = DataDirectory.lock(config.self().dataDir());
+        parts.push(directory);
+        restorable = Optional.of(directory);
+        Optional<NodeIdentity> identity = directory.identity();
+        security.tls().ifPresent(tls -> identity.ifPresent(own -> tls.levelInForce(own.level())));
+        return directory;
+    }
+
+    /** Starts the roles of a node that belongs to a cluster. */
+    private ClientListener run(
+            ClusterEntry.Entered entered, NodeFiles files, RpcServer rpc, NodeThreads threads)
+            throws StartException, IOException {
+        MultiThreadIoEventLoopGroup group = threads.rpc();
+        Genesis genesis = entered.genesis();
         int shards = ShardCount.ofNode(genesis);
         NodeId self = files.nodeId();
         KnownNodes nodes = KnownNodes.open(files.disk(), genesis);
@@ -111,16 +142,10 @@ final class NodeProcess implements RunningServer {
         BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane =
                 (request, then) ->
                         routers.ifPresent(all -> all.administer(group.next(), request, then));
-        Thread answering =
-                formation.answerLater(
-                        new Newcomers(
-                                config.name(),
-                                genesis,
-                                nodes,
-                                addresses,
-                                () -> node,
-                                controlPlane));
-        parts.push(answering::interrupt);
+        Newcomers newcomers =
+                new Newcomers(config.name(), genesis, nodes, addresses, () -> node, controlPlane);
+        parts.push(entered.formation().answerLater(newcomers)::interrupt);
+        rpc.onInquiry(name -> newcomers.answerInquiry(name, rpc::activityOf));
 
         AnnouncedLevels levels =
                 new AnnouncedLevels(offeredLevel(files), files.featureLevel(), this::raise);
@@ -128,7 +153,7 @@ final class NodeProcess implements RunningServer {
                 new RpcTransport(
                         new RpcTransport.Place(
                                 genesis.clusterId(), self, files.runs(), levels, shards),
-                        addresses.others(nodes.present(), self),
+                        Map.of(), // No other node hears of this run before the files are open.
                         io(group),
                         envelope -> deliver(envelope, 0),
                         new Losses());
@@ -145,6 +170,7 @@ final class NodeProcess implements RunningServer {
         routers = Optional.of(own);
         News news = new News(levels, transport, nodes, clocks);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
+        restorable = Optional.empty();
         parts.push(runtime);
         parts.push(rpc::takeLast);
         parts.push(runtime::handOver);
@@ -169,17 +195,6 @@ final class NodeProcess implements RunningServer {
                         config.self().http(), config.access(), memory, handler, threads.http());
         parts.push(server);
         return server;
-    }
-
-    /** Of a node that belongs to a cluster, or is about to form one with others. */
-    private ClusterFormation formation(
-            NodeFiles files, RpcServer rpc, MultiThreadIoEventLoopGroup group)
-            throws StartException, IOException, InterruptedException {
-        HelloSender hellos = new HelloSender(group, security.tls());
-        if (config.whenEmpty().mayJoin() && ClusterJoin.isNeeded(config, files)) {
-            new ClusterJoin(config, files, hellos).run(rpc);
-        }
-        return new ClusterFormation(config, files, hellos, ShardCount.offered(config, processors));
     }
 
     private NodeRuntime runtime(
@@ -243,34 +258,6 @@ final class NodeProcess implements RunningServer {
                             });
             parts.push(endpoint);
             metrics = Optional.of(endpoint);
-        }
-    }
-
-    private NodeFiles openFiles() throws StartException, IOException, InterruptedException {
-        boolean hostsReplicas = config.self().roles().hostReplicas();
-        if (hostsReplicas) {
-            RocksPartitionStore.loadNativeLibrary();
-        }
-        Optional<JoinMessage.Welcome> welcome =
-                config.whenEmpty().mayBeRefilled() && NodeFiles.isVacant(config.self().dataDir())
-                        ? fillReplacedDisk()
-                        : Optional.empty();
-        NodeFiles files = NodeFiles.open(config.self().dataDir(), hostsReplicas);
-        parts.push(files);
-        if (welcome.isPresent()) {
-            ClusterJoin.enter(files, welcome.get());
-        }
-        security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
-        return files;
-    }
-
-    private Optional<JoinMessage.Welcome> fillReplacedDisk()
-            throws StartException, IOException, InterruptedException {
-        FileDisk.createDirectories(config.self().dataDir());
-        try (NodeThreads forNow = new NodeThreads(config.name(), processors);
-                RpcServer rpc = listenForNodes(forNow.rpc())) {
-            HelloSender hellos = new HelloSender(forNow.rpc(), security.tls());
-            return new DiskReplacement(config, hellos).run(rpc);
         }
     }
 
@@ -404,6 +391,11 @@ final class NodeProcess implements RunningServer {
         @Override
         public void forgetful(String reason) {
             node.ifPresent(runtime -> Thread.ofVirtual().start(() -> runtime.forgetful(reason)));
+        }
+
+        @Override
+        public void duplicate(String reason) {
+            stop(reason + ": delete the copy that is not needed");
         }
     }
 

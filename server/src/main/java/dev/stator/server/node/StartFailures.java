@@ -1,22 +1,27 @@
 package dev.stator.server.node;
 
+import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
+import dev.stator.server.tls.TlsIdentity;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.DirectoryLockedException;
 import dev.stator.storage.disk.DiskSpace;
 import dev.stator.storage.disk.OtherFormatException;
 import dev.stator.storage.identity.MissingIdentityException;
+import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.store.StoreException;
 import dev.stator.storage.wal.CorruptWalException;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.Socket;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** What went wrong at a start, in the words that the command turns into one line. */
 final class StartFailures {
@@ -36,6 +41,8 @@ final class StartFailures {
                             new StartFailure.OtherFormat(directory, reason);
                     case DamagedFileException damaged ->
                             new StartFailure.DamagedDirectory(directory, reason);
+                    case OlderCopyException older ->
+                            new StartFailure.DamagedDirectory(directory, reason);
                     case CorruptWalException corrupt ->
                             new StartFailure.DamagedDirectory(directory, reason);
                     case OtherFormatException other ->
@@ -50,10 +57,23 @@ final class StartFailures {
                 });
     }
 
+    /** The same for a node of a cluster of processes, whose data the other nodes have, too. */
+    static StartException ofNodeDirectory(Path directory, IOException cause) {
+        StartException failed = ofDirectory(directory, cause);
+        return failed.failure() instanceof StartFailure.DamagedDirectory(var _, String reason)
+                ? new StartException(
+                        new StartFailure.DamagedDirectory(
+                                directory,
+                                reason
+                                        + ". If the other nodes are whole, move the directory away and start with --disk-replaced"))
+                : failed;
+    }
+
     /** Whether files are missing or not as they were written: the directory is of no use. */
     static boolean isDamage(IOException cause) {
         return cause instanceof DamagedFileException
                 || cause instanceof MissingIdentityException
+                || cause instanceof OlderCopyException
                 || cause instanceof CorruptWalException;
     }
 
@@ -78,6 +98,28 @@ final class StartFailures {
             case FileAlreadyExistsException _ -> cause.getFile() + " is not a directory";
             default -> String.valueOf(cause.getMessage());
         };
+    }
+
+    /**
+     * Refuses a start whose listeners would fail, before it writes anything: they are opened last.
+     */
+    static void checkListeners(Endpoint http, ClientAccess access, Optional<Endpoint> metrics)
+            throws StartException {
+        checkAddress(http);
+        if (metrics.isPresent()) {
+            checkAddress(metrics.get());
+        }
+        var _ = access.tls().map(TlsIdentity::new);
+    }
+
+    /** The socket does not listen, so no client connects to it. */
+    private static void checkAddress(Endpoint endpoint) throws StartException {
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(endpoint.resolve());
+        } catch (IOException e) {
+            throw ofListening(endpoint, e);
+        }
     }
 
     static StartException ofListening(Endpoint endpoint, IOException cause) {

@@ -75,6 +75,45 @@ final class ZoneDirectories {
      * belongs to one.
      */
     Genesis open() throws StartException, InterruptedException {
+        refuseDirectoryOfNode();
+        Genesis genesis;
+        try {
+            genesis = openAndForm();
+        } catch (StartException refusal) {
+            List.copyOf(files.values()).reversed().forEach(NodeFiles::restore);
+            throw refusal;
+        }
+        compareRuns();
+        return genesis;
+    }
+
+    /** A new cluster within the directory of a node would look as if all data were lost. */
+    private void refuseDirectoryOfNode() throws StartException {
+        if (data instanceof DataLocation.Directory(Path root)
+                && Files.exists(root.resolve(NodeIdentity.FILE_NAME))
+                && Files.exists(root.resolve(RunHistory.FILE_NAME))
+                && EmbeddedConfig.ZONES.stream().noneMatch(zone -> has(zone, GENESIS_FILE))) {
+            throw new StartException(
+                    new StartFailure.NotInCluster(
+                            "the data directory %s is that of a single node: start it with 'stator node', or give the directory that holds zone-a, zone-b and zone-c"
+                                    .formatted(root)));
+        }
+    }
+
+    /** Refuses the start where another process has the directories, and changes nothing. */
+    void refuseIfInUse() throws StartException {
+        for (String zone : EmbeddedConfig.ZONES) {
+            try {
+                if (has(zone, FileDisk.LOCK_FILE)) {
+                    FileDisk.open(directory(zone)).closeWithoutTrace();
+                }
+            } catch (IOException e) {
+                throw StartFailures.ofDirectory(directory(zone), e);
+            }
+        }
+    }
+
+    private Genesis openAndForm() throws StartException, InterruptedException {
         boolean formed = EmbeddedConfig.ZONES.stream().anyMatch(zone -> has(zone, GENESIS_FILE));
         List<String> present = new ArrayList<>();
         for (String zone : EmbeddedConfig.ZONES) {
@@ -92,9 +131,7 @@ final class ZoneDirectories {
         loseDamaged(failures, formed);
         openAll(present.subList(first, present.size()), failures);
         loseDamaged(failures, formed);
-        Genesis genesis = form(formed);
-        compareRuns();
-        return genesis;
+        return form(formed);
     }
 
     private void loseIdentity(String zone) throws StartException {

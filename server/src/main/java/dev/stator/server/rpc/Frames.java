@@ -68,7 +68,10 @@ final class Frames {
     /** The answer to that: all messages have been sent. */
     static final int LAST = 9;
 
-    private static final int KIND_MAX = LAST;
+    /** The greeting was refused since another process runs as the sender's node. */
+    static final int DUPLICATE = 10;
+
+    private static final int KIND_MAX = DUPLICATE;
 
     /** What a connection begins with that is to be secured: type and version of a TLS record. */
     private static final int TLS_HANDSHAKE = 0x1603;

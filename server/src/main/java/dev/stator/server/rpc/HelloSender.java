@@ -10,11 +10,13 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -57,10 +59,30 @@ public final class HelloSender {
             }
             underWay.put(name, Optional.empty());
         }
-        run(errand, tls);
+        run(errand);
     }
 
-    private void run(Errand errand, Optional<RpcTls> secured) {
+    /**
+     * Sends a question that is answered on the same connection.
+     *
+     * @return the answer; empty where the other end hangs up without one, and failed where it
+     *     cannot be reached or says nothing
+     */
+    public CompletableFuture<Optional<byte[]>> ask(
+            String name, InetSocketAddress to, byte[] question) {
+        CompletableFuture<Optional<byte[]>> answer = new CompletableFuture<>();
+        connect(new Errand(name, to, question), tls, answer);
+        return answer;
+    }
+
+    private void run(Errand errand) {
+        CompletableFuture<Optional<byte[]>> ended = new CompletableFuture<>();
+        var _ = ended.whenComplete((_, _) -> runNext(errand.name()));
+        connect(errand, tls, ended);
+    }
+
+    private void connect(
+            Errand errand, Optional<RpcTls> secured, CompletableFuture<Optional<byte[]>> answer) {
         ChannelFuture attempt =
                 new Bootstrap()
                         .group(group)
@@ -79,13 +101,14 @@ public final class HelloSender {
                                                         new ReadTimeoutHandler(
                                                                 ANSWER_MILLIS_MAX,
                                                                 TimeUnit.MILLISECONDS),
-                                                        new Speaker(errand, secured));
+                                                        new Frames.Decoder(),
+                                                        new Speaker(errand, secured, answer));
                                     }
                                 })
                         .connect(errand.to());
         attempt.addListener(done -> {
             if (!attempt.isSuccess()) {
-                runNext(errand.name());
+                answer.completeExceptionally(attempt.cause());
             }
         });
     }
@@ -100,7 +123,7 @@ public final class HelloSender {
                 underWay.remove(name);
             }
         }
-        next.ifPresent(errand -> run(errand, tls));
+        next.ifPresent(this::run);
     }
 
     /**
@@ -110,9 +133,15 @@ public final class HelloSender {
     private final class Speaker extends ChannelInboundHandlerAdapter {
         private final Errand errand;
         private final Optional<RpcTls> secured;
+        private final CompletableFuture<Optional<byte[]>> answer;
         private boolean tlsFailed;
+        private boolean timedOut;
 
-        Speaker(Errand errand, Optional<RpcTls> secured) {
+        Speaker(
+                Errand errand,
+                Optional<RpcTls> secured,
+                CompletableFuture<Optional<byte[]>> answer) {
+            this.answer = answer;
             this.errand = errand;
             this.secured = secured;
         }
@@ -126,6 +155,13 @@ public final class HelloSender {
         }
 
         @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            if (message instanceof Frames.Frame(int kind, byte[] content) && kind == Frames.WHOLE) {
+                answer.complete(Optional.of(content));
+            }
+        }
+
+        @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             tlsFailed |= event instanceof ProofOfPeer.Failed;
         }
@@ -133,14 +169,17 @@ public final class HelloSender {
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
             if (tlsFailed && secured.filter(RpcTls::mayBePlain).isPresent()) {
-                run(errand, Optional.empty());
+                connect(errand, Optional.empty(), answer);
+            } else if (timedOut) {
+                answer.completeExceptionally(ReadTimeoutException.INSTANCE);
             } else {
-                runNext(errand.name());
+                answer.complete(Optional.empty());
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            timedOut |= cause instanceof ReadTimeoutException;
             ctx.close();
         }
     }

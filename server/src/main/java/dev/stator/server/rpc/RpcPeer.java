@@ -124,6 +124,9 @@ final class RpcPeer {
 
         /** The other node knows runs of this one that it has forgotten. */
         void forgetful(String reason);
+
+        /** The other node hears another process that runs as this node. */
+        default void duplicate(String reason) {}
     }
 
     /**
@@ -341,6 +344,9 @@ final class RpcPeer {
         protected void channelRead0(ChannelHandlerContext ctx, Frame frame) {
             if (frame.kind() == Frames.FORGETFUL) {
                 losses.forgetful(new String(frame.content(), StandardCharsets.UTF_8));
+                ctx.close();
+            } else if (frame.kind() == Frames.DUPLICATE) {
+                losses.duplicate(new String(frame.content(), StandardCharsets.UTF_8));
                 ctx.close();
             } else if (frame.kind() == Frames.REFUSED) {
                 sayRefused(new String(frame.content(), StandardCharsets.UTF_8));

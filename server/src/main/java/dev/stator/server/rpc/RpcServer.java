@@ -1,12 +1,15 @@
 package dev.stator.server.rpc;
 
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MessageCodec;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.NodeId;
 import dev.stator.server.formation.Hello;
+import dev.stator.server.formation.Inquiry;
+import dev.stator.server.formation.Inquiry.Activity;
 import dev.stator.server.rpc.Frames.BadFrameException;
 import dev.stator.server.rpc.Frames.Frame;
 import dev.stator.server.transport.SocketTransport;
@@ -37,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +71,8 @@ public final class RpcServer implements AutoCloseable {
     private volatile @Nullable Membership membership;
     private volatile int shards = 1;
     private volatile Consumer<byte[]> onHello = hello -> {};
+    private volatile Function<String, CompletableFuture<Inquiry>> onInquiry =
+            _ -> CompletableFuture.completedFuture(new Inquiry.InNoCluster());
 
     /** Which cluster this node belongs to, and who takes the messages that are for it. */
     private record Membership(
@@ -87,7 +93,8 @@ public final class RpcServer implements AutoCloseable {
     /** The latest connection over which each node sends: one of another run takes its place. */
     private final Map<NodeId, Connection> connections = new ConcurrentHashMap<>();
 
-    private record Connection(Channel channel, RunHistory runs, Ending ending) {}
+    private record Connection(
+            Channel channel, RunHistory runs, Ending ending, ActivityWatch watch) {}
 
     /** How a connection ends without a message lost. */
     private static final class Ending {
@@ -115,7 +122,7 @@ public final class RpcServer implements AutoCloseable {
                                                         io.liveness().detector(),
                                                         io.liveness().keeper(),
                                                         new Frames.Decoder(),
-                                                        new Inbound());
+                                                        new Inbound(channel));
                                     }
                                 });
         try {
@@ -149,6 +156,19 @@ public final class RpcServer implements AutoCloseable {
         onHello = receiver;
     }
 
+    /** Answers the inquiries of starting nodes, given their names; called by an event loop. */
+    public void onInquiry(Function<String, CompletableFuture<Inquiry>> answerer) {
+        onInquiry = answerer;
+    }
+
+    /** Finds out whether another node is sending to this one, within two seconds. */
+    public CompletableFuture<Activity> activityOf(NodeId node) {
+        Connection connection = connections.get(node);
+        return connection == null
+                ? CompletableFuture.completedFuture(Activity.DISCONNECTED)
+                : connection.watch().observe();
+    }
+
     /**
      * Takes the messages that are meant for this node of this cluster, each with its length; called
      * by an event loop.
@@ -176,6 +196,7 @@ public final class RpcServer implements AutoCloseable {
     private final class Inbound extends SimpleChannelInboundHandler<Frame> {
         private final Assembly assembly = new Assembly();
         private final Ending ending = new Ending();
+        private final ActivityWatch watch;
         private @Nullable Greeting greeting;
         private @Nullable Membership accepted;
 
@@ -190,8 +211,13 @@ public final class RpcServer implements AutoCloseable {
         /** Whether the sender was not known yet when it sent last. */
         private boolean isNewcomer;
 
+        Inbound(Channel channel) {
+            this.watch = new ActivityWatch(channel);
+        }
+
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Frame frame) {
+            watch.frameArrived();
             if (closing) {
                 return; // What was read together with the reason to close.
             }
@@ -212,12 +238,25 @@ public final class RpcServer implements AutoCloseable {
 
         private void takeHello(ChannelHandlerContext ctx, byte[] hello) {
             String doubt = RpcTls.doubt(ctx.channel(), () -> Optional.of(Hello.senderOf(hello)));
-            if (doubt.isEmpty()) {
-                onHello.accept(hello);
-            } else {
+            if (!doubt.isEmpty()) {
                 tls.ifPresent(by -> by.refused().add(ctx.channel().remoteAddress(), doubt));
+                close(ctx);
+            } else if (Inquiry.isAsk(hello)) {
+                answerInquiry(ctx, Hello.senderOf(hello));
+            } else {
+                onHello.accept(hello);
+                close(ctx);
             }
-            close(ctx);
+        }
+
+        private void answerInquiry(ChannelHandlerContext ctx, String name) {
+            closing = true;
+            var _ =
+                    onInquiry
+                            .apply(name)
+                            .thenAccept(answer ->
+                                    ctx.writeAndFlush(Frames.whole(ctx, answer.encode()))
+                                            .addListener(ChannelFutureListener.CLOSE));
         }
 
         private void take(
@@ -335,7 +374,7 @@ public final class RpcServer implements AutoCloseable {
                             "the nodes have %d and %d shards: give all the same -Dstator.shards"
                                     .formatted(messages.shards(), shards));
                 } else {
-                    askAdmission(ctx, messages, own);
+                    admitUnlessDuplicate(ctx, messages, own);
                 }
             }
         }
@@ -348,10 +387,38 @@ public final class RpcServer implements AutoCloseable {
             return RpcTls.doubt(ctx.channel(), () -> tls.flatMap(by -> by.nameOf(from)));
         }
 
+        /**
+         * A run that is admitted puts the earlier one out for good. So it is refused while the
+         * earlier one still sends: then it is a second process, on a copy of the directory.
+         */
+        private void admitUnlessDuplicate(
+                ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
+            ctx.channel().config().setAutoRead(false);
+            Connection present = connections.get(messages.from());
+            if (present == null
+                    || present.runs().equals(messages.runs())
+                    || own.levels().inForce() < FeatureLevel.START_INQUIRY) {
+                askAdmission(ctx, messages, own);
+                return;
+            }
+            Consumer<Activity> decide =
+                    activity -> {
+                        if (activity == Activity.RUNNING) {
+                            refuse(
+                                    ctx,
+                                    Frames.DUPLICATE,
+                                    messages.from(),
+                                    "another process runs as this node, on another copy of its data directory");
+                        } else {
+                            askAdmission(ctx, messages, own);
+                        }
+                    };
+            var _ = present.watch().observe().thenAcceptAsync(decide, ctx.executor());
+        }
+
         /** Not on the event loop: what is heard of a node is made durable first. */
         private void askAdmission(
                 ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
-            ctx.channel().config().setAutoRead(false);
             Thread.ofVirtual()
                     .start(() -> {
                         boolean admitted = own.admission().admit(messages.from(), messages.runs());
@@ -387,7 +454,7 @@ public final class RpcServer implements AutoCloseable {
             Connection before =
                     connections.put(
                             messages.from(),
-                            new Connection(ctx.channel(), messages.runs(), ending));
+                            new Connection(ctx.channel(), messages.runs(), ending, watch));
             if (before != null && !before.runs().equals(messages.runs())) {
                 before.channel().close(); // An earlier run must be heard no more.
             }

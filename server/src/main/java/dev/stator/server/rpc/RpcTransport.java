@@ -97,6 +97,9 @@ public final class RpcTransport implements Transport, AutoCloseable {
          * older copy, or there are two of it. It must not vote.
          */
         void forgetful(String reason);
+
+        /** Another node hears another process that runs as this node. This one must stop. */
+        default void duplicate(String reason) {}
     }
 
     /**
@@ -166,6 +169,11 @@ public final class RpcTransport implements Transport, AutoCloseable {
                     @Override
                     public void forgetful(String reason) {
                         losses.forgetful(reason);
+                    }
+
+                    @Override
+                    public void duplicate(String reason) {
+                        losses.duplicate(reason);
                     }
                 });
     }

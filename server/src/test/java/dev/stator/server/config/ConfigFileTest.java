@@ -334,7 +334,7 @@ class ConfigFileTest {
             value = {
                 "name: beta,           | name: alpha,   | 7: nodes[1].name: 'alpha' is the name of another node",
                 "name: beta,           | name: Beta,    | 7: nodes[1].name: 'Beta' is not a name of 1 to 40 characters a-z, 0-9 and - inside",
-                "zone: b,              | zone: a,       | 2: nodes: are in 2 zones (a, c), expected 3: a table has a replica in each of three zones",
+                "zone: b,              | zone: a,       | 2: nodes: are in 2 zones (a, c), expected 3: a table has a replica in each of three zones. For a cluster that exists, add --join",
                 "zone: b,              | ~~             | 7: nodes[1].zone: is missing",
                 "127.0.0.2:7400        | 127.0.0.1:7400 | 7: nodes[1].rpc: 127.0.0.1:7400 is the address of node alpha",
                 "127.0.0.2:8000        | 127.0.0.1:8000 | 7: nodes[1].http: 127.0.0.1:8000 is the address of node alpha",

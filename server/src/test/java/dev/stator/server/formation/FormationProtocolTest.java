@@ -187,6 +187,32 @@ class FormationProtocolTest {
         }
     }
 
+    /** Node b is refused after node a has heard it, and comes back with another identity. */
+    @Test
+    void aNodeThatHasGoneSinceItWasHeardIsNoFounder() {
+        Nodes nodes = new Nodes(1);
+        nodes.running.remove("c");
+        for (int i = 0; i < 200; i++) {
+            nodes.step();
+        }
+        nodes.running.remove("b");
+        for (int i = 0; i < 200; i++) {
+            nodes.step();
+        }
+        nodes.start("c");
+        for (int i = 0; i < 500; i++) {
+            nodes.step();
+        }
+        assertThat(nodes.disks).isEmpty();
+
+        nodes.wipe("b");
+        for (int i = 0; i < 5_000 && nodes.disks.size() < 3; i++) {
+            nodes.step();
+        }
+        assertThat(nodes.disks).hasSize(3);
+        assertThat(nodes.refusals).isEmpty();
+    }
+
     @Test
     void nothingIsFormedUntilEveryNodeWasHeard() {
         Nodes nodes = new Nodes(1);

@@ -83,7 +83,14 @@ class DiskReplacementTest {
         }
         NodeConfig config =
                 new NodeConfig("a", nodes, ClientAccess.OPEN, Optional.empty(), Optional.empty());
-        new DiskReplacement(config, new HelloSender(group, Optional.empty())).run(empty);
+        run(config, empty);
+    }
+
+    private Optional<Welcome> run(NodeConfig config, RpcServer empty) throws Exception {
+        try (DataDirectory locked = DataDirectory.lock(directory)) {
+            HelloSender sender = new HelloSender(group, Optional.empty());
+            return new DiskReplacement(config, locked, sender, () -> Standing.UNCHECKED).run(empty);
+        }
     }
 
     @Test
@@ -142,8 +149,9 @@ class DiskReplacementTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
-                        EmptyDirectory.JOINS_OR_IS_REFILLED);
-        return new DiskReplacement(config, new HelloSender(group, Optional.empty())).run(empty);
+                        EmptyDirectory.JOINS_OR_IS_REFILLED,
+                        false);
+        return run(config, empty);
     }
 
     private static Tell tell(String name, Optional<RunHistory> lastRun, long lastGroup) {
@@ -235,6 +243,6 @@ class DiskReplacementTest {
         assertThatThrownBy(() -> replace(new Tell("b", LOST, THIRD_RUN, 1, 2), other))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("different clusters");
-        assertThat(directory).isEmptyDirectory();
+        assertThat(directory).isDirectoryNotContaining(file -> !file.endsWith("lock"));
     }
 }

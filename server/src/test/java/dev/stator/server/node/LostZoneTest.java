@@ -3,6 +3,7 @@ package dev.stator.server.node;
 import static dev.stator.server.node.ApiCalls.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.node.ReplicaStatus;
@@ -22,11 +23,14 @@ import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -63,6 +67,39 @@ class LostZoneTest {
                 Files.delete(each);
             }
         }
+    }
+
+    private StartFailure refusal(Path data, int port) throws IOException {
+        Map<Path, String> before = DirectoryContent.of(directory);
+        EmbeddedConfig config =
+                new EmbeddedConfig(
+                        new Endpoint("127.0.0.1", port),
+                        new DataLocation.Directory(data),
+                        ClientAccess.OPEN);
+        StartException refusal =
+                catchThrowableOfType(
+                        StartException.class, () -> new ClusterLauncher().start(config).close());
+        assertThat(refusal).isNotNull();
+        assertThat(DirectoryContent.of(directory)).isEqualTo(before);
+        return refusal.failure();
+    }
+
+    @Test
+    void aRefusedStartLeavesTheDirectoriesAsTheyWere() throws Exception {
+        try (ServerSocket taken =
+                new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0])) {
+            assertThat(refusal(directory, taken.getLocalPort()))
+                    .isInstanceOf(StartFailure.PortTaken.class);
+            assertThat(refusal(directory.resolve("new"), taken.getLocalPort()))
+                    .isInstanceOf(StartFailure.PortTaken.class);
+        }
+        assertThat(refusal(directory.resolve("zone-a"), 0))
+                .asString()
+                .contains("is that of a single node");
+
+        delete(directory.resolve("zone-b"));
+        Files.writeString(directory.resolve("zone-c").resolve("incarnation"), "damaged");
+        assertThat(refusal(directory, 0)).isInstanceOf(StartFailure.DamagedDirectory.class);
     }
 
     private void assertServesWithout(String zone) throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.storage.disk.DamagedFileException;
+import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ class NodeFilesTest {
             files.markForgetful("others know later runs of it");
         }
         assertThatThrownBy(this::run)
-                .isInstanceOf(DamagedFileException.class)
+                .isInstanceOf(OlderCopyException.class)
                 .hasMessageContaining("others know later runs");
     }
 }

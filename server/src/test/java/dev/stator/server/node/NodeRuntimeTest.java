@@ -38,8 +38,8 @@ import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.server.runtime.WrongMessages;
 import dev.stator.server.transport.Transport;
-import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
 import dev.stator.storage.store.PartitionStore;
@@ -142,7 +142,7 @@ class NodeRuntimeTest {
     /** What it would vote for were forgotten with its process. */
     @Test
     void aNodeThatHostsNoReplicasTakesNone(@TempDir Path directory) throws IOException {
-        NodeFiles files = NodeFiles.open(directory, false);
+        NodeFiles files = NodeFiles.open(DataDirectory.lock(directory), false);
         Address storage = Address.storage(files.nodeId());
         ReplicaDescriptor offered =
                 new ReplicaDescriptor(
@@ -352,7 +352,7 @@ class NodeRuntimeTest {
         }
 
         assertThatThrownBy(() -> NodeFiles.open(directory).close())
-                .isInstanceOf(DamagedFileException.class);
+                .isInstanceOf(OlderCopyException.class);
     }
 
     @Test

@@ -70,6 +70,7 @@ class RpcTransportTest {
     private final Queue<Envelope> undelivered = new ConcurrentLinkedQueue<>();
     private final AtomicInteger disconnections = new AtomicInteger();
     private final AtomicInteger forgotten = new AtomicInteger();
+    private final AtomicInteger duplicates = new AtomicInteger();
     private final AnnouncedLevels levels = new AnnouncedLevels();
 
     @AfterEach
@@ -122,6 +123,11 @@ class RpcTransportTest {
                             @Override
                             public void forgetful(String reason) {
                                 forgotten.incrementAndGet();
+                            }
+
+                            @Override
+                            public void duplicate(String reason) {
+                                duplicates.incrementAndGet();
                             }
                         });
         parts.push(transport);
@@ -359,6 +365,37 @@ class RpcTransportTest {
         RunHistory later = new RunHistory(4, List.of(31L, 32L, 33L, 34L));
         connect(transport(server.address(), PATIENT, later));
         await().until(() -> disconnections.get() == 1);
+    }
+
+    @Test
+    void aLaterRunIsRefusedWhileTheEarlierOneStillSends() throws IOException {
+        Queue<Long> admitted = new ConcurrentLinkedQueue<>();
+        RpcServer server = new RpcServer(ANY_PORT, io(PATIENT));
+        parts.push(server);
+        server.onMessage(
+                CLUSTER,
+                TWO,
+                (_, runs) -> admitted.add(runs.incarnation()),
+                (envelope, _) -> received.add(envelope),
+                new AnnouncedLevels(FeatureLevel.HIGHEST, FeatureLevel.START_INQUIRY, _ -> {}));
+        RpcTransport original = transport(server.address(), PATIENT);
+        connect(original);
+        RunHistory later = new RunHistory(4, List.of(31L, 32L, 33L, 34L));
+        RpcTransport copy = transport(server.address(), PATIENT, later);
+
+        await().until(() -> {
+            original.send(message(1));
+            copy.send(message(2));
+            return duplicates.get() > 0;
+        });
+        assertThat(admitted).containsExactly(RUNS.incarnation());
+        assertThat(disconnections).hasValue(0);
+
+        original.close();
+        await().until(() -> {
+            copy.send(message(2));
+            return admitted.contains(later.incarnation());
+        });
     }
 
     @Test

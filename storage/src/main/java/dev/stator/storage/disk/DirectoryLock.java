@@ -8,8 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a directory through a lock of the operating system on a file in it, which names its holder
@@ -25,15 +28,27 @@ final class DirectoryLock implements AutoCloseable {
 
     private static final int HOLDER_BYTES_MAX = 256;
 
+    /**
+     * The content of a lock file that its holder has deleted. A process that opened the file before
+     * that gets its lock, which no later process would see.
+     */
+    private static final byte[] DELETED = "deleted".getBytes(StandardCharsets.UTF_8);
+
     /** The lock files that this process holds or is trying to lock. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
     private final Path file;
     private final FileChannel channel;
 
-    private DirectoryLock(Path file, FileChannel channel) {
+    /** What the file held before it was locked; null where it did not exist. */
+    private final byte @Nullable [] previous;
+
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    private DirectoryLock(Path file, FileChannel channel, byte @Nullable [] previous) {
         this.file = file;
         this.channel = channel;
+        this.previous = previous;
     }
 
     static DirectoryLock acquire(Path directory) throws IOException {
@@ -54,22 +69,37 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     private static DirectoryLock lock(Path directory, Path file) throws IOException {
+        boolean existed = Files.exists(file);
         FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                FileChannel.open(
+                        file,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE);
         boolean held = false;
         try {
             if (channel.tryLock() == null) {
                 throw new DirectoryLockedException(directory.toString(), holder(file));
             }
+            ByteBuffer previous = ByteBuffer.allocate(HOLDER_BYTES_MAX);
+            channel.read(previous, 0);
+            byte[] content = Arrays.copyOf(previous.array(), previous.position());
+            if (Arrays.equals(content, DELETED)) {
+                throw new DirectoryLockedException(directory.toString(), "another process");
+            }
+            write(channel, self().getBytes(StandardCharsets.UTF_8));
             held = true;
-            channel.truncate(0);
-            channel.write(ByteBuffer.wrap(self().getBytes(StandardCharsets.UTF_8)), 0);
-            return new DirectoryLock(file, channel);
+            return new DirectoryLock(file, channel, existed ? content : null);
         } finally {
             if (!held) {
                 channel.close();
             }
         }
+    }
+
+    private static void write(FileChannel channel, byte[] content) throws IOException {
+        channel.write(ByteBuffer.wrap(content), 0);
+        channel.truncate(content.length);
     }
 
     private static String self() {
@@ -84,9 +114,23 @@ final class DirectoryLock implements AutoCloseable {
         return new String(content, StandardCharsets.UTF_8);
     }
 
+    /** Releases the lock, and leaves its file as it was before, or deletes it where it is new. */
+    void closeWithoutTrace() throws IOException {
+        try {
+            if (previous == null) {
+                Files.delete(file);
+            }
+            write(channel, previous == null ? DELETED : previous);
+        } finally {
+            close();
+        }
+    }
+
     @Override
     public void close() throws IOException {
-        channel.close();
-        HELD.remove(file);
+        if (closed.compareAndSet(false, true)) {
+            channel.close();
+            HELD.remove(file);
+        }
     }
 }

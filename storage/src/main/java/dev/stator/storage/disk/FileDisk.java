@@ -165,6 +165,13 @@ public final class FileDisk implements Disk {
         }
     }
 
+    /** Closes the directory, and leaves its lock file as it was before {@link #open}. */
+    public void closeWithoutTrace() throws IOException {
+        if (lock != null) {
+            lock.closeWithoutTrace();
+        }
+    }
+
     /** Creates a directory and its parents where missing; durable when this returns. */
     public static void createDirectories(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {

@@ -58,10 +58,9 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
      * @throws OtherFormatException where another version wrote it
      */
     public static NodeIdentity openOrMint(Disk dataDirectory, UUID fresh) throws IOException {
-        DurableFile file = new DurableFile(dataDirectory, FILE_NAME);
-        Optional<byte[]> content = file.read();
-        if (content.isPresent()) {
-            return decode(content.get());
+        Optional<NodeIdentity> known = read(dataDirectory);
+        if (known.isPresent()) {
+            return known.get();
         }
         List<String> found = new ArrayList<>(dataDirectory.list());
         found.removeAll(IGNORED);
@@ -69,8 +68,14 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
             throw new MissingIdentityException(dataDirectory.toString(), found);
         }
         NodeIdentity minted = new NodeIdentity(fresh, false);
-        file.replace(minted.encode());
+        new DurableFile(dataDirectory, FILE_NAME).replace(minted.encode());
         return minted;
+    }
+
+    /** Reads the identity, if the directory has one, and writes nothing. */
+    public static Optional<NodeIdentity> read(Disk dataDirectory) throws IOException {
+        Optional<byte[]> content = new DurableFile(dataDirectory, FILE_NAME).read();
+        return content.isPresent() ? Optional.of(decode(content.get())) : Optional.empty();
     }
 
     /** Records durably that the log and the store of this node exist. */
