@@ -738,6 +738,7 @@ final class TableRecords {
                 }
                 case PartitionResponse.NotLeader _,
                         PartitionResponse.NotHere _,
+                        PartitionResponse.Overloaded _,
                         PartitionResponse.Unavailable _ -> {
                     if (inDoubt && !doubtful) {
                         then.accept(Commit.REFUSED);

@@ -65,9 +65,6 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     /** What was found in the midst of the present event; until it is settled no entry is taken. */
     private @Nullable Defect defect;
 
-    /** Who waits for an answer, and under what identifier. */
-    private record RemoteCaller(Address address, long callId) implements Caller {}
-
     /**
      * @param replica which has its descriptor and its group already
      */
@@ -168,7 +165,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
                     from,
                     new Message.PartitionAnswer(call.callId(), new PartitionResponse.NotHere()));
         } else {
-            partition.handle(new RemoteCaller(from, call.callId()), call.request());
+            partition.handle(RemoteCaller.of(from, call, shard.nowNanos()), call.request());
         }
     }
 
@@ -435,12 +432,17 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     }
 
     @Override
+    public boolean hasGivenUp(Caller caller) {
+        return caller instanceof RemoteCaller remote && remote.hasGivenUp(shard.nowNanos());
+    }
+
+    @Override
     public void answer(Caller caller, PartitionResponse response) {
         if (caller instanceof OwnCaller own) {
             own.answered(response);
             return;
         }
-        if (!(caller instanceof RemoteCaller(Address address, long callId))) {
+        if (!(caller instanceof RemoteCaller(Address address, long callId, var _, var _))) {
             throw new IllegalArgumentException("not a caller of this replica");
         }
         if (response instanceof PartitionResponse.Written

@@ -123,6 +123,11 @@ public interface PartitionHost {
     /** The wall clock in milliseconds since 1970, for the timestamps of items. */
     long wallClockMillis();
 
+    /** Whether the deadline of the call has passed, so that nobody waits for its answer. */
+    default boolean hasGivenUp(Caller caller) {
+        return false;
+    }
+
     /** Answers the call that {@code caller} stands for. */
     void answer(Caller caller, PartitionResponse response);
 

@@ -182,7 +182,7 @@ final class Writes {
     }
 
     private void evaluate(KeyQueue queue, Caller caller, OnItem<?> request) {
-        PartitionResponse refusal = serving.refusal();
+        PartitionResponse refusal = host.hasGivenUp(caller) ? Refusals.TOO_LATE : serving.refusal();
         if (refusal != null) {
             host.answer(caller, refusal);
             return;

@@ -40,8 +40,13 @@ final class Attempts {
     /** Returns the call identifier under which to send. */
     long begin(NodeId node, Owner owner, long nowNanos) {
         long id = ids.next();
-        waiting.put(id, new Attempt(node, nowNanos + timeoutNanos, owner));
+        resume(id, node, owner, nowNanos);
         return id;
+    }
+
+    /** Waits for the answer to a message that has its identifier already. */
+    void resume(long id, NodeId node, Owner owner, long nowNanos) {
+        waiting.put(id, new Attempt(node, nowNanos + timeoutNanos, owner));
     }
 
     /** The answer is there, or is not wanted any more: whose it was; null if nobody waits. */

@@ -4,13 +4,6 @@ import dev.stator.model.error.ApiError;
 
 /** The errors that a router itself answers with. */
 final class Failures {
-    static final ApiError TOO_MANY_REQUESTS =
-            new ApiError.ServiceUnavailable(
-                    "The server has too many requests in flight. Nothing was done; try again.");
-    static final ApiError NO_ROOM_FOR_ANSWER =
-            new ApiError.ServiceUnavailable(
-                    "The server has no memory for the answer at the moment. Nothing was done; try"
-                            + " again.");
     static final ApiError NO_METADATA =
             new ApiError.ServiceUnavailable(
                     "The routing metadata cannot be reached. Nothing was done; try again.");
@@ -27,6 +20,9 @@ final class Failures {
                     "The control plane has no leader at the moment. Nothing was done; try again.");
     static final ApiError NO_ANSWER_IN_TIME =
             new ApiError.InternalServerError("The request was not finished in time.");
+    static final ApiError GIVEN_UP =
+            new ApiError.ServiceUnavailable(
+                    "The request was not begun in time. Nothing was done; try again.");
     static final ApiError INTERNAL = new ApiError.InternalServerError("Internal server error");
     static final ApiError NO_SUCH_TABLE =
             new ApiError.ResourceNotFound("Requested resource not found");

@@ -5,8 +5,10 @@ import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
+import dev.stator.core.transactions.Client;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
+import dev.stator.core.transactions.TransactionPort.Reply;
 import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -44,10 +46,11 @@ final class RequestRun implements OperationContext {
             Router.Requester requester,
             ApiRequest request,
             Caller caller,
-            Times times) {}
+            Times times,
+            InFlightLimit limit) {}
 
     /** When a request arrived, and by when it must be answered. */
-    record Times(long wallMillis, long deadlineNanos) {}
+    record Times(long wallMillis, long arrivedNanos, long deadlineNanos) {}
 
     private static final PartitionResponse.Page EMPTY_PAGE =
             new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
@@ -67,6 +70,12 @@ final class RequestRun implements OperationContext {
     private boolean restsOnDoubt;
 
     private boolean ended;
+
+    /** A partition has served a call, so the time that the request took tells of the load. */
+    private boolean wasServed;
+
+    /** A call has run into the deadline, or a storage node has refused it for its load. */
+    private boolean wasOverdue;
 
     RequestRun(Router router, RouterCore core, Arrival arrival, boolean again) {
         this.router = router;
@@ -145,7 +154,7 @@ final class RequestRun implements OperationContext {
         RoutedCall<R> call =
                 new RoutedCall<>(core, table.id(), new Spot.At(key), request, receiver);
         if (ask(call, answer)) {
-            call.start();
+            call.startForClient(deadlineNanos());
         }
     }
 
@@ -167,7 +176,7 @@ final class RequestRun implements OperationContext {
         RangeReceiver receiver = new RangeReceiver(table, request, answer);
         RoutedCall<ToRange> call = new RoutedCall<>(core, read, spot, request, receiver);
         if (ask(call, answer)) {
-            call.start();
+            call.startForClient(deadlineNanos());
         }
     }
 
@@ -182,17 +191,24 @@ final class RequestRun implements OperationContext {
                 new ShardRead.Receiver() {
                     @Override
                     public void answered(PartitionResponse.ToReadChanges answered) {
+                        if (answered instanceof PartitionResponse.ChangesRead page
+                                && !arrival.requester().reserve(page.sizeBytes())) {
+                            failed(Overload.MEMORY.error());
+                            return;
+                        }
+                        wasServed = true;
                         answer.accept(new Outcome.Served<>(answered));
                     }
 
                     @Override
                     public void failed(ApiError error) {
+                        noteFailure(error, true);
                         answer.accept(new Outcome.Failed<>(error, true));
                     }
                 };
         ShardRead read = new ShardRead(core, partition, request, exact, receiver);
         if (ask(read, answer)) {
-            read.start();
+            read.startForClient(deadlineNanos());
         }
     }
 
@@ -205,7 +221,7 @@ final class RequestRun implements OperationContext {
                         new WriteOutcome.Failed(Failures.TRANSACTION_OUTCOME_UNKNOWN, false));
         if (ask(wait, answer)) {
             mayHaveWritten = true;
-            router.transactions().write(transaction, wait);
+            router.transactions().write(transaction, new TransactionClient(), wait);
         }
     }
 
@@ -215,7 +231,7 @@ final class RequestRun implements OperationContext {
         TransactionWait<ReadOutcome> wait =
                 new TransactionWait<>(answer, new ReadOutcome.Failed(Failures.NO_ANSWER_IN_TIME));
         if (ask(wait, answer)) {
-            router.transactions().read(transaction, wait);
+            router.transactions().read(transaction, new TransactionClient(), wait);
         }
     }
 
@@ -262,7 +278,28 @@ final class RequestRun implements OperationContext {
         }
         abandon();
         router.ended(this);
+        if (wasOverdue) {
+            arrival.limit().overdue(core.nowNanos());
+        } else if (wasServed) {
+            arrival.limit()
+                    .served(core.nowNanos() - arrival.times().arrivedNanos(), core.nowNanos());
+        } else {
+            arrival.limit().left();
+        }
         return true;
+    }
+
+    private long deadlineNanos() {
+        return arrival.times().deadlineNanos();
+    }
+
+    private boolean isInTime() {
+        return deadlineNanos() - core.nowNanos() > 0;
+    }
+
+    /** A partition without a leader is no sign of load, and neither is a lost connection. */
+    private void noteFailure(ApiError error, boolean nothingDone) {
+        wasOverdue |= nothingDone ? error.equals(Overload.NODE.error()) : !isInTime();
     }
 
     /** Nothing more is delivered to the operation, and nothing more done for it. */
@@ -278,7 +315,7 @@ final class RequestRun implements OperationContext {
         }
         answer.question = question;
         open.add(question);
-        if (arrival.times().deadlineNanos() - core.nowNanos() > 0) {
+        if (isInTime()) {
             return true;
         }
         question.expire();
@@ -359,6 +396,45 @@ final class RequestRun implements OperationContext {
         }
     }
 
+    /** This request as the client of a transaction. */
+    private final class TransactionClient implements Client {
+        @Override
+        public boolean waits() {
+            return !ended && isInTime();
+        }
+
+        @Override
+        public void call(
+                TableId table,
+                PlacementKey key,
+                PartitionRequest<?> request,
+                Consumer<Reply> then) {
+            if (!waits()) {
+                core.agenda().next(() -> then.accept(new Reply.Failed(Failures.GIVEN_UP, true)));
+                return;
+            }
+            router.transactionCalls()
+                    .callForClient(
+                            table,
+                            key,
+                            request,
+                            deadlineNanos(),
+                            reply -> then.accept(noted(reply)));
+        }
+
+        private Reply noted(Reply reply) {
+            if (reply instanceof Reply.Failed(ApiError error, boolean nothingDone)) {
+                noteFailure(error, nothingDone);
+            } else if (reply instanceof Reply.Served(PartitionResponse.GotVersion got)
+                    && !arrival.requester().reserve(got.sizeBytes())) {
+                return new Reply.Failed(Overload.MEMORY.error(), true);
+            } else {
+                wasServed = true;
+            }
+            return reply;
+        }
+    }
+
     /** Waits for a transaction, which goes on when the request is given up. */
     private static final class TransactionWait<T> implements Question, Consumer<T> {
         private final Consumer<T> answer;
@@ -406,10 +482,11 @@ final class RequestRun implements OperationContext {
         public void served(R response, PartitionRoute route) {
             if (response instanceof PartitionResponse.Got got
                     && !arrival.requester().reserve(got.sizeBytes())) {
-                failed(Failures.NO_ROOM_FOR_ANSWER, true);
+                failed(Overload.MEMORY.error(), true);
                 return;
             }
             mayHaveWritten |= write;
+            wasServed |= !(response instanceof PartitionResponse.Refused);
             if (response instanceof PartitionResponse.Conflict conflict) {
                 router.transactions().met(table.id(), key, conflict);
             }
@@ -419,6 +496,7 @@ final class RequestRun implements OperationContext {
         @Override
         public void failed(ApiError error, boolean nothingDone) {
             mayHaveWritten |= !nothingDone;
+            noteFailure(error, nothingDone);
             answer.accept(new Outcome.Failed<>(error, nothingDone));
         }
 
@@ -444,6 +522,7 @@ final class RequestRun implements OperationContext {
 
         @Override
         public void served(ToRange response, PartitionRoute route) {
+            wasServed = true;
             answer.accept(
                     switch (response) {
                         case PartitionResponse.Page page ->
@@ -451,7 +530,7 @@ final class RequestRun implements OperationContext {
                                                 || arrival.requester()
                                                         .reserve(page.evaluatedBytes())
                                         ? new RangeOutcome.Served(page, continueAt(route.range()))
-                                        : new RangeOutcome.Failed(Failures.NO_ROOM_FOR_ANSWER);
+                                        : new RangeOutcome.Failed(Overload.MEMORY.error());
                         case PartitionResponse.Refused(ApiError error, int _) ->
                                 new RangeOutcome.Failed(error);
                     });
@@ -471,6 +550,7 @@ final class RequestRun implements OperationContext {
 
         @Override
         public void failed(ApiError error, boolean nothingDone) {
+            noteFailure(error, nothingDone);
             answer.accept(new RangeOutcome.Failed(error));
         }
 

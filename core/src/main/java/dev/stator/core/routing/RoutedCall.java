@@ -29,7 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * Every round is one use of the directory. A replica that certainly did nothing is followed by
  * another one until the deadline. A write whose outcome is not known is never sent again: it could
- * be done twice.
+ * be done twice. A read that takes long is sent again, and the first answer that serves it counts.
+ *
+ * <p>A call for a client carries the client's deadline, may be refused by an overloaded node, and
+ * retries within the {@link RetryBudget}. Other calls finish what was begun, and do none of that.
  */
 final class RoutedCall<R extends PartitionResponse.Served>
         implements Question, ReplicaCaller, Directory.Found<PartitionRoute> {
@@ -62,6 +65,15 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private boolean forgotten;
     private boolean inFlight;
     private boolean ended;
+    private boolean isForClient;
+    private long deadlineNanos;
+    private long callId;
+
+    /** A replica that was asked in this round, and has said that it cannot serve at the moment. */
+    private @Nullable NodeId busy;
+
+    /** The identifiers of reads that took too long, and whose answers are still welcome. */
+    private @Nullable List<Long> lateCallIds;
 
     RoutedCall(
             RouterCore core,
@@ -94,6 +106,13 @@ final class RoutedCall<R extends PartitionResponse.Served>
         };
     }
 
+    /** Starts a call whose client waits until the deadline. */
+    void startForClient(long clientDeadlineNanos) {
+        isForClient = true;
+        deadlineNanos = clientDeadlineNanos;
+        start();
+    }
+
     void start() {
         core.directory().findPartition(table, spot, this);
     }
@@ -104,12 +123,13 @@ final class RoutedCall<R extends PartitionResponse.Served>
             return;
         }
         if (known.isEmpty()) {
-            ended = true;
+            end();
             receiver.gone();
             return;
         }
         route = known.get();
         asked.clear();
+        busy = null;
         redirects = 0;
         strangers = 0;
         callNext(known.get());
@@ -142,12 +162,15 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private void call(NodeId target, PartitionRoute current) {
         asked.add(target);
         inFlight = true;
-        long callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
+        callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
+        int timeLeftMillis =
+                isForClient ? core.millisUntil(deadlineNanos) : PartitionCall.NO_DEADLINE;
         core.send(
                 new Envelope(
                         core.self(),
                         Address.storage(target),
-                        new PartitionCall(callId, current.group(), within(current))));
+                        new PartitionCall(
+                                callId, current.group(), within(current), timeLeftMillis)));
     }
 
     /** A replica that has less of a range than the route says has to know that, and to tell. */
@@ -206,14 +229,8 @@ final class RoutedCall<R extends PartitionResponse.Served>
             return;
         }
         switch (response) {
-            case PartitionResponse.Served served -> {
-                ended = true;
-                if (request.answerType().isInstance(served)) {
-                    receiver.served(request.answerType().cast(served), current);
-                } else {
-                    receiver.failed(Failures.INTERNAL, false);
-                }
-            }
+            case PartitionResponse.Served served -> served(served, current);
+            case PartitionResponse.Overloaded _ -> fail(Overload.NODE.error(), true);
             case PartitionResponse.Indeterminate _ -> outcomeUnknown(current);
             case PartitionResponse.NotLeader(Optional<NodeId> leader) ->
                     redirected(current, leader);
@@ -225,8 +242,19 @@ final class RoutedCall<R extends PartitionResponse.Served>
             case PartitionResponse.Moved moved -> moved(current, moved);
             case PartitionResponse.Unavailable(String reason) -> {
                 lastReason = reason;
+                busy = from;
                 callNext(current);
             }
+        }
+    }
+
+    private void served(PartitionResponse.Served served, PartitionRoute current) {
+        core.retries().served(waits > 1 || lateCallIds != null);
+        end();
+        if (request.answerType().isInstance(served)) {
+            receiver.served(request.answerType().cast(served), current);
+        } else {
+            receiver.failed(Failures.INTERNAL, false);
         }
     }
 
@@ -241,6 +269,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     private void redirected(PartitionRoute current, Optional<NodeId> leader) {
+        if (leader.isPresent() && leader.get().equals(busy)) {
+            waitAndLookAgain(); // The leader is known and has said why it cannot serve.
+            return;
+        }
         lastReason = "it has no leader at the moment";
         if (leader.isEmpty() || asked.contains(leader.get())) {
             callNext(current);
@@ -265,9 +297,47 @@ final class RoutedCall<R extends PartitionResponse.Served>
         lastReason = "a replica did not answer";
         if (isWrite() && !certainlyLost) {
             outcomeUnknown(current);
-        } else {
+        } else if (certainlyLost || !isForClient) {
             callNext(current);
+        } else {
+            awaitLate(node, current);
+            if (core.retries().tryTake(core.nowNanos())) {
+                callNext(current);
+            } else {
+                waitAndLookAgain();
+            }
         }
+    }
+
+    /** Without this, a node whose reads all take too long would serve them for nobody. */
+    private void awaitLate(NodeId node, PartitionRoute askedBy) {
+        if (lateCallIds == null) {
+            lateCallIds = new ArrayList<>();
+        }
+        lateCallIds.add(callId);
+        core.awaitLate(callId, node, new LateRead(askedBy));
+    }
+
+    /** Takes the answer to a read that was sent again meanwhile. */
+    private final class LateRead implements ReplicaCaller {
+        private final PartitionRoute askedBy;
+
+        LateRead(PartitionRoute askedBy) {
+            this.askedBy = askedBy;
+        }
+
+        @Override
+        public void answered(NodeId from, PartitionResponse response) {
+            core.storageHealth().answered(from);
+            if (response instanceof PartitionResponse.Served served) {
+                served(served, askedBy);
+            } else if (response instanceof PartitionResponse.Overloaded) {
+                fail(Overload.NODE.error(), true);
+            }
+        }
+
+        @Override
+        public void unanswered(NodeId node, boolean certainlyLost) {}
     }
 
     /** Only a write can have such an outcome; a read is asked again elsewhere. */
@@ -280,17 +350,29 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     private void waitAndLookAgain() {
-        core.backOff(
-                waits++,
-                () -> {
-                    if (!ended) {
-                        start();
-                    }
-                });
+        core.backOff(waits++, this::retry);
+    }
+
+    private void retry() {
+        if (ended) {
+            return;
+        }
+        if (!isForClient || core.retries().allows(waits, core.nowNanos())) {
+            start();
+        } else {
+            waitAndLookAgain();
+        }
+    }
+
+    private void end() {
+        ended = true;
+        if (lateCallIds != null) {
+            lateCallIds.forEach(core::endAttempt);
+        }
     }
 
     private void fail(ApiError error, boolean nothingDone) {
-        ended = true;
+        end();
         receiver.failed(error, nothingDone);
     }
 

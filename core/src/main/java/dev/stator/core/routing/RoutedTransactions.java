@@ -15,10 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of a router's transactions. They belong to no request: a transaction goes on when its
- * client is told that it took too long. Each has a deadline of its own.
+ * client is told that it took too long. Each has a deadline of its own, unless it is made for the
+ * client.
  */
 final class RoutedTransactions implements TransactionPort {
     private final RouterCore core;
@@ -58,6 +60,20 @@ final class RoutedTransactions implements TransactionPort {
         start(table, new Spot.At(key), request, (reply, _) -> then.accept(reply));
     }
 
+    /** Makes a call that is of no use once the client's deadline has passed. */
+    <R extends PartitionResponse.Served> void callForClient(
+            TableId table,
+            PlacementKey key,
+            PartitionRequest<R> request,
+            long clientDeadlineNanos,
+            Consumer<Reply> then) {
+        Receiver<R> receiver = new Receiver<>((reply, _) -> then.accept(reply));
+        RoutedCall<R> call = new RoutedCall<>(core, table, new Spot.At(key), request, receiver);
+        receiver.expiry.call = call;
+        call.startForClient(clientDeadlineNanos);
+        core.agenda().after(clientDeadlineNanos - core.nowNanos(), receiver.expiry);
+    }
+
     @Override
     public void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then) {
         start(
@@ -75,9 +91,23 @@ final class RoutedTransactions implements TransactionPort {
             Spot spot,
             PartitionRequest<R> request,
             BiConsumer<Reply, Optional<PartitionRoute>> then) {
-        RoutedCall<R> call = new RoutedCall<>(core, table, spot, request, new Receiver<>(then));
+        Receiver<R> receiver = new Receiver<>(then);
+        RoutedCall<R> call = new RoutedCall<>(core, table, spot, request, receiver);
+        receiver.expiry.call = call;
         call.start();
-        core.agenda().after(deadlineNanos, call::expire);
+        core.agenda().after(deadlineNanos, receiver.expiry);
+    }
+
+    /** Lets go of a call that has ended: the agenda would keep its items until the deadline. */
+    private static final class Expiry implements Runnable {
+        private @Nullable Question call;
+
+        @Override
+        public void run() {
+            if (call != null) {
+                call.expire();
+            }
+        }
     }
 
     @Override
@@ -106,6 +136,7 @@ final class RoutedTransactions implements TransactionPort {
     private final class Receiver<R extends PartitionResponse.Served>
             implements RoutedCall.Receiver<R> {
         private final BiConsumer<Reply, Optional<PartitionRoute>> then;
+        private final Expiry expiry = new Expiry();
 
         Receiver(BiConsumer<Reply, Optional<PartitionRoute>> then) {
             this.then = then;
@@ -127,6 +158,7 @@ final class RoutedTransactions implements TransactionPort {
         }
 
         private void tell(Reply reply, Optional<PartitionRoute> route) {
+            expiry.call = null;
             core.agenda().next(() -> then.accept(reply, route));
         }
     }

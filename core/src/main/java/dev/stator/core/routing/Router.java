@@ -2,6 +2,7 @@ package dev.stator.core.routing;
 
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.transactions.Transactions;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -66,6 +67,7 @@ public final class Router {
     private final BiConsumer<ApiRequest, OperationContext> operations;
     private final Consumer<Envelope> sender;
     private final RouterCore core;
+    private final Admission admission = new Admission();
     private final RoutedTransactions transactionCalls;
     private final Transactions transactions;
 
@@ -110,6 +112,14 @@ public final class Router {
         core.directory().flushEvery(nanos);
     }
 
+    /**
+     * Whether {@link #start} would refuse a request of the operation for the load, so that its body
+     * need not be read. It goes by the time of the last event.
+     */
+    public boolean refuses(Operation operation) {
+        return runs.size() >= limits.maxRequests() || admission.refuses(operation, core.nowNanos());
+    }
+
     /** A request arrived at the given times. */
     public void start(
             Requester requester,
@@ -119,10 +129,12 @@ public final class Router {
             long wallMillis) {
         core.agenda().begin(nowNanos);
         transactionCalls.clock(wallMillis);
-        if (runs.size() >= limits.maxRequests()) {
-            requester.fail(Failures.TOO_MANY_REQUESTS);
+        InFlightLimit limit = admission.limitOf(request, core.nowNanos());
+        if (runs.size() >= limits.maxRequests() || limit.refuses(core.nowNanos())) {
+            requester.fail(Overload.ROUTER.error());
             return;
         }
+        limit.begin();
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         start(
                 new RequestRun.Arrival(
@@ -130,7 +142,8 @@ public final class Router {
                         requester,
                         request,
                         caller,
-                        new RequestRun.Times(wallMillis, deadline)),
+                        new RequestRun.Times(wallMillis, core.nowNanos(), deadline),
+                        limit),
                 false);
         core.agenda().finish();
     }
@@ -280,6 +293,10 @@ public final class Router {
 
     Transactions transactions() {
         return transactions;
+    }
+
+    RoutedTransactions transactionCalls() {
+        return transactionCalls;
     }
 
     void ended(RequestRun run) {

@@ -25,6 +25,7 @@ final class RouterCore {
     private final Deque<Envelope> unsent = new ArrayDeque<>();
     private final Agenda agenda = new Agenda();
     private final Backoff backoff;
+    private final RetryBudget retries = new RetryBudget();
     private final Directory directory;
     private final NodeHealth storageHealth;
     private final Attempts asks;
@@ -107,6 +108,21 @@ final class RouterCore {
 
     void backOff(int earlierWaits, Runnable then) {
         agenda.after(backoff.nanos(earlierWaits), then);
+    }
+
+    RetryBudget retries() {
+        return retries;
+    }
+
+    /** Returns what a call says of its client's deadline: the milliseconds left, at least one. */
+    int millisUntil(long deadlineNanos) {
+        return Math.clamp(
+                TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos()), 1, Integer.MAX_VALUE);
+    }
+
+    /** A read whose time is over goes on waiting for its answer, as long as a write does. */
+    void awaitLate(long callId, NodeId node, ReplicaCaller caller) {
+        writes.resume(callId, node, caller, nowNanos());
     }
 
     Attempts partitionAttempts(boolean write) {

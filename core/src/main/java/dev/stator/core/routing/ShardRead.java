@@ -75,6 +75,7 @@ final class ShardRead implements Question, ReplicaCaller {
     private int strangers;
     private int waits;
     private boolean ended;
+    private long deadlineNanos;
 
     ShardRead(
             RouterCore core,
@@ -100,7 +101,13 @@ final class ShardRead implements Question, ReplicaCaller {
         }
     }
 
-    void start() {
+    /** Starts a read whose client waits until the deadline. */
+    void startForClient(long clientDeadlineNanos) {
+        deadlineNanos = clientDeadlineNanos;
+        start();
+    }
+
+    private void start() {
         asked.clear();
         best = null;
         strangers = 0;
@@ -119,13 +126,18 @@ final class ShardRead implements Question, ReplicaCaller {
             ended = true;
             receiver.answered(isAtEnd(best) ? endOf(best) : best);
         } else {
-            core.backOff(
-                    waits++,
-                    () -> {
-                        if (!ended) {
-                            start();
-                        }
-                    });
+            core.backOff(waits++, this::retry);
+        }
+    }
+
+    private void retry() {
+        if (ended) {
+            return;
+        }
+        if (core.retries().allows(waits, core.nowNanos())) {
+            start();
+        } else {
+            core.backOff(waits++, this::retry);
         }
     }
 
@@ -208,7 +220,7 @@ final class ShardRead implements Question, ReplicaCaller {
                 new Envelope(
                         core.self(),
                         Address.storage(target),
-                        new PartitionCall(callId, group, wanted)));
+                        new PartitionCall(callId, group, wanted, core.millisUntil(deadlineNanos))));
     }
 
     @Override
@@ -246,6 +258,10 @@ final class ShardRead implements Question, ReplicaCaller {
             case PartitionResponse.NotHere _ -> {
                 strangers++;
                 callNext();
+            }
+            case PartitionResponse.Overloaded _ -> {
+                ended = true;
+                receiver.failed(Overload.NODE.error());
             }
             default -> callNext();
         }

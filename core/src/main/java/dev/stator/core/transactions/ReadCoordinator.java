@@ -31,6 +31,7 @@ final class ReadCoordinator {
     private final TransactionPort port;
     private final Recovery recovery;
     private final ReadTransaction transaction;
+    private final Client client;
     private final Consumer<ReadOutcome> then;
     private List<GotVersion> before = List.of();
     private List<@Nullable Reply> replies = new ArrayList<>();
@@ -41,10 +42,12 @@ final class ReadCoordinator {
             TransactionPort port,
             Recovery recovery,
             ReadTransaction transaction,
+            Client client,
             Consumer<ReadOutcome> then) {
         this.port = port;
         this.recovery = recovery;
         this.transaction = transaction;
+        this.client = client;
         this.then = then;
     }
 
@@ -58,7 +61,7 @@ final class ReadCoordinator {
         for (int i = 0; i < transaction.reads().size(); i++) {
             Read read = transaction.reads().get(i);
             int item = i;
-            port.call(
+            client.call(
                     read.table().id(),
                     read.key(),
                     new PartitionRequest.ReadVersion(read.key(), read.projection()),

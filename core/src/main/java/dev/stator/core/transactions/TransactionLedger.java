@@ -25,6 +25,7 @@ import dev.stator.model.table.TableStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class TransactionLedger {
     private static final int TRIES_MAX = 50;
 
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** How often a call has failed, and whether another try is of use. */
+    private record Tries(int made, BooleanSupplier isWanted) {}
 
     private final TransactionPort port;
     private @Nullable TableId table;
@@ -84,8 +88,16 @@ final class TransactionLedger {
                 });
     }
 
-    /** Writes that a transaction begins, unless another one under its key counts. */
-    void begin(LedgerRecord record, long tokensUntilMillis, Consumer<Result> then) {
+    /**
+     * Writes that a transaction begins, unless another one under its key counts.
+     *
+     * @param isWanted whether a retry is still of use; a transaction that waits holds its items
+     */
+    void begin(
+            LedgerRecord record,
+            long tokensUntilMillis,
+            BooleanSupplier isWanted,
+            Consumer<Result> then) {
         Condition notOwn = new Condition.Not(isOf(record));
         Condition free =
                 new Condition.Or(
@@ -97,7 +109,7 @@ final class TransactionLedger {
                                                 changedBefore(tokensUntilMillis),
                                                 notOwn)),
                                 new Condition.And(List.of(isOf(record), is(State.BEGUN)))));
-        put(record, free, then);
+        change(record.key(), new Change.Put(record.toItem()), free, isWanted, then);
     }
 
     /**
@@ -142,14 +154,19 @@ final class TransactionLedger {
     /** Removes a record, if it is still as it was. */
     void remove(LedgerRecord record, Consumer<Result> then) {
         Condition same = new Condition.And(List.of(isOf(record), is(record.state())));
-        change(record.key(), new Change.Delete(), same, then);
+        change(record.key(), new Change.Delete(), same, () -> true, then);
     }
 
     private void put(LedgerRecord record, Condition condition, Consumer<Result> then) {
-        change(record.key(), new Change.Put(record.toItem()), condition, then);
+        change(record.key(), new Change.Put(record.toItem()), condition, () -> true, then);
     }
 
-    private void change(String key, Change change, Condition condition, Consumer<Result> then) {
+    private void change(
+            String key,
+            Change change,
+            Condition condition,
+            BooleanSupplier isWanted,
+            Consumer<Result> then) {
         PartitionRequest.Write write =
                 new PartitionRequest.Write(
                         LedgerRecord.placement(key),
@@ -158,7 +175,7 @@ final class TransactionLedger {
                         false,
                         false,
                         true);
-        ask(0, write, reply -> then.accept(result(reply)));
+        ask(new Tries(0, isWanted), write, reply -> then.accept(result(reply)));
     }
 
     private static Result result(Reply reply) {
@@ -180,7 +197,7 @@ final class TransactionLedger {
         PartitionRequest.Get get =
                 new PartitionRequest.Get(LedgerRecord.placement(key), true, Optional.empty());
         ask(
-                0,
+                new Tries(0, () -> true),
                 get,
                 reply ->
                         then.accept(
@@ -189,7 +206,7 @@ final class TransactionLedger {
                                         : null));
     }
 
-    private void ask(int tries, PartitionRequest<?> request, Consumer<Reply> then) {
+    private void ask(Tries tries, PartitionRequest<?> request, Consumer<Reply> then) {
         TableId known = table;
         if (known == null) {
             make(tries, request, then);
@@ -219,15 +236,17 @@ final class TransactionLedger {
                     "The ledger of transactions cannot be reached. Nothing was done; try again.");
 
     private void againOr(
-            Reply failure, int tries, PartitionRequest<?> request, Consumer<Reply> then) {
-        if (tries >= TRIES_MAX) {
+            Reply failure, Tries tries, PartitionRequest<?> request, Consumer<Reply> then) {
+        if (tries.made() >= TRIES_MAX || !tries.isWanted().getAsBoolean()) {
             then.accept(failure);
         } else {
-            port.after(WAIT_NANOS, () -> ask(tries + 1, request, then));
+            port.after(
+                    WAIT_NANOS,
+                    () -> ask(new Tries(tries.made() + 1, tries.isWanted()), request, then));
         }
     }
 
-    private void make(int tries, PartitionRequest<?> request, Consumer<Reply> then) {
+    private void make(Tries tries, PartitionRequest<?> request, Consumer<Reply> then) {
         find(found -> {
             if (found.isPresent()) {
                 ask(tries, request, then);

@@ -68,7 +68,7 @@ public final class Transactions {
     }
 
     /** Writes several items, all of them or none. */
-    public void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
+    public void write(WriteTransaction transaction, Client client, Consumer<WriteOutcome> then) {
         if (open >= OPEN_MAX) {
             then.accept(new WriteOutcome.Failed(TOO_MANY, true));
             return;
@@ -77,6 +77,7 @@ public final class Transactions {
         new WriteCoordinator(
                         this,
                         transaction,
+                        client,
                         outcome -> {
                             open--;
                             then.accept(outcome);
@@ -85,8 +86,8 @@ public final class Transactions {
     }
 
     /** Reads several items as they are at one moment. */
-    public void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
-        new ReadCoordinator(port, recovery, transaction, then).start();
+    public void read(ReadTransaction transaction, Client client, Consumer<ReadOutcome> then) {
+        new ReadCoordinator(port, recovery, transaction, client, then).start();
     }
 
     /** Somebody met an item that a transaction has prepared. */

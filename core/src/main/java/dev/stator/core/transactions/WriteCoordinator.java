@@ -53,6 +53,7 @@ final class WriteCoordinator {
     private final Transactions transactions;
     private final TransactionPort port;
     private final WriteTransaction transaction;
+    private final Client client;
     private final Consumer<WriteOutcome> then;
     private final Bytes fingerprint;
     private final List<Participant> items = new ArrayList<>();
@@ -67,10 +68,14 @@ final class WriteCoordinator {
     private int open;
 
     WriteCoordinator(
-            Transactions transactions, WriteTransaction transaction, Consumer<WriteOutcome> then) {
+            Transactions transactions,
+            WriteTransaction transaction,
+            Client client,
+            Consumer<WriteOutcome> then) {
         this.transactions = transactions;
         this.port = transactions.port();
         this.transaction = transaction;
+        this.client = client;
         this.then = then;
         this.fingerprint = Fingerprint.of(transaction);
         for (Write write : transaction.writes()) {
@@ -88,7 +93,9 @@ final class WriteCoordinator {
 
     void begin() {
         LedgerRecord fresh = newRecord();
-        transactions.ledger().begin(fresh, fresh.changedMillis() - TOKEN_MILLIS, this::begun);
+        transactions
+                .ledger()
+                .begin(fresh, fresh.changedMillis() - TOKEN_MILLIS, client::waits, this::begun);
     }
 
     private LedgerRecord newRecord() {
@@ -198,7 +205,7 @@ final class WriteCoordinator {
         for (int i = 0; i < items.size(); i++) {
             Write write = transaction.writes().get(i);
             int item = i;
-            port.call(
+            client.call(
                     write.table().id(),
                     write.key(),
                     new PartitionRequest.Prepare(

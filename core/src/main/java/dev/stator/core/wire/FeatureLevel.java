@@ -27,7 +27,7 @@ import java.util.List;
  * 7   an rpc port that answers nodes only, ranges of groups that have ended, splits that leaders
  *     announce
  * 8   change records that are read from the log, repairs of indexes
- * 9   sequence numbers that name their shard, tags and policies of streams
+ * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls
  * </pre>
  */
 public final class FeatureLevel {
@@ -82,6 +82,9 @@ public final class FeatureLevel {
     /** Nodes answer the inquiry of a node that starts, and refuse its second process. */
     public static final int START_INQUIRY = 9;
 
+    /** Calls of clients carry their deadline, and nodes refuse them under overload. */
+    public static final int DEADLINES = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 
@@ -135,7 +138,22 @@ public final class FeatureLevel {
                 || message instanceof AdminCall(var _, AdminRequest.NoteEvent _)) {
             return HEALTH;
         }
+        if ((message instanceof PartitionCall call && call.hasDeadline())
+                || message
+                        instanceof Message.PartitionAnswer(var _, PartitionResponse.Overloaded _)) {
+            return DEADLINES;
+        }
         return upToEight(message);
+    }
+
+    /** Returns a router's message as it may be sent while the given level is in force. */
+    public static Envelope ofRouter(Envelope envelope, int inForce) {
+        return inForce < DEADLINES && envelope.message() instanceof PartitionCall call
+                ? new Envelope(
+                        envelope.from(),
+                        envelope.to(),
+                        call.withTimeLeft(PartitionCall.NO_DEADLINE))
+                : envelope;
     }
 
     /** Returns the level of a message that came with one of the first eight levels. */

@@ -119,9 +119,32 @@ public sealed interface Message
     /** Between two storage nodes. */
     record BetweenNodes(NodeMessage message) implements Message {}
 
-    /** A router, or auto-admin for the system group, calls a replica. */
-    record PartitionCall(long callId, GroupId group, PartitionRequest<?> request)
+    /**
+     * A router, or auto-admin for the system group, calls a replica.
+     *
+     * @param timeLeftMillis for how long the client still waits. Only a call with such a deadline
+     *     may be dropped or refused for overload. It is a duration because nodes share no clock
+     */
+    record PartitionCall(
+            long callId, GroupId group, PartitionRequest<?> request, int timeLeftMillis)
             implements Message {
+        /** The time left of a call that is served however long it has waited. */
+        public static final int NO_DEADLINE = 0;
+
+        public PartitionCall(long callId, GroupId group, PartitionRequest<?> request) {
+            this(callId, group, request, NO_DEADLINE);
+        }
+
+        public boolean hasDeadline() {
+            return timeLeftMillis != NO_DEADLINE;
+        }
+
+        public PartitionCall withTimeLeft(int millis) {
+            return millis == timeLeftMillis
+                    ? this
+                    : new PartitionCall(callId, group, request, millis);
+        }
+
         /** The identifier of a call of auto-admin, whose upper half names its term. */
         public static long idInTerm(long term, long number) {
             return term << Integer.SIZE | Integer.toUnsignedLong((int) number);

@@ -48,6 +48,7 @@ public final class MessageCodec {
     private static final int MEMBERSHIP = 14;
     private static final int SPLIT = 15;
     private static final int BUNDLE = 16;
+    private static final int PARTITION_CALL_WITH_DEADLINE = 40;
 
     private static final EnumCode<Address.Role> ROLES =
             EnumCode.of(
@@ -127,11 +128,7 @@ public final class MessageCodec {
                 writer.writeByte(BETWEEN_NODES);
                 ReplicationCodec.write(writer, inner);
             }
-            case Message.PartitionCall(long callId, var group, var request) -> {
-                start(writer, PARTITION_CALL, callId);
-                Fields.writeGroup(writer, group);
-                PartitionCodec.write(writer, request);
-            }
+            case Message.PartitionCall call -> writeCall(writer, call);
             case Message.PartitionAnswer(long callId, var response) -> {
                 start(writer, PARTITION_ANSWER, callId);
                 PartitionCodec.write(writer, response);
@@ -186,6 +183,26 @@ public final class MessageCodec {
                 Fields.readGroup(reader), ReplicationCodec.readGroupMessage(reader));
     }
 
+    private static void writeCall(BinaryWriter writer, Message.PartitionCall call) {
+        start(
+                writer,
+                call.hasDeadline() ? PARTITION_CALL_WITH_DEADLINE : PARTITION_CALL,
+                call.callId());
+        Fields.writeGroup(writer, call.group());
+        PartitionCodec.write(writer, call.request());
+        if (call.hasDeadline()) {
+            writer.writeVarint(call.timeLeftMillis());
+        }
+    }
+
+    private static Message readCall(BinaryReader reader, boolean hasDeadline) {
+        return new Message.PartitionCall(
+                reader.readVarint(),
+                Fields.readGroup(reader),
+                PartitionCodec.readRequest(reader),
+                hasDeadline ? reader.readVarint32() : Message.PartitionCall.NO_DEADLINE);
+    }
+
     private static void start(BinaryWriter writer, int kind, long callId) {
         writer.writeByte(kind);
         writer.writeVarint(callId);
@@ -199,11 +216,8 @@ public final class MessageCodec {
                     new Message.Bundle(Fields.readList(reader, 2, MessageCodec::readReplication));
             case BETWEEN_NODES ->
                     new Message.BetweenNodes(ReplicationCodec.readNodeMessage(reader));
-            case PARTITION_CALL ->
-                    new Message.PartitionCall(
-                            reader.readVarint(),
-                            Fields.readGroup(reader),
-                            PartitionCodec.readRequest(reader));
+            case PARTITION_CALL -> readCall(reader, false);
+            case PARTITION_CALL_WITH_DEADLINE -> readCall(reader, true);
             case PARTITION_ANSWER ->
                     new Message.PartitionAnswer(
                             reader.readVarint(), PartitionCodec.readResponse(reader));

@@ -42,6 +42,7 @@ final class PartitionCodec {
     private static final int KEPT_CHANGES = 15;
     private static final int SHARD_ENDED = 16;
     private static final int MOVED = 17;
+    private static final int OVERLOADED = 30;
 
     private PartitionCodec() {}
 
@@ -275,6 +276,7 @@ final class PartitionCodec {
                 writer.writeByte(UNAVAILABLE);
                 writer.writeString(reason);
             }
+            case PartitionResponse.Overloaded() -> writer.writeByte(OVERLOADED);
             case PartitionResponse.Indeterminate() -> writer.writeByte(INDETERMINATE);
             case PartitionResponse.Finished() -> writer.writeByte(FINISHED);
             case PartitionResponse.Conflict(var mark, boolean stalled) -> {
@@ -355,6 +357,7 @@ final class PartitionCodec {
                     new PartitionResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));
             case NOT_HERE -> new PartitionResponse.NotHere();
             case UNAVAILABLE -> new PartitionResponse.Unavailable(reader.readString());
+            case OVERLOADED -> new PartitionResponse.Overloaded();
             case INDETERMINATE -> new PartitionResponse.Indeterminate();
             case FINISHED -> new PartitionResponse.Finished();
             case CONFLICT ->

@@ -1,6 +1,7 @@
 package dev.stator.core.wire;
 
 import dev.stator.model.Item;
+import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.GroupId;
@@ -168,6 +169,16 @@ public sealed interface PartitionResponse {
         public ChangesRead {
             changes = List.copyOf(changes);
         }
+
+        /** Returns the sizes of all images together. */
+        public long sizeBytes() {
+            long bytes = 0;
+            for (ItemChange change : changes) {
+                bytes += change.before().map(ItemSize::of).orElse(0);
+                bytes += change.after().map(ItemSize::of).orElse(0);
+            }
+            return bytes;
+        }
     }
 
     /**
@@ -205,6 +216,12 @@ public sealed interface PartitionResponse {
      * was done.
      */
     record Unavailable(String reason) implements PartitionResponse {}
+
+    /**
+     * The node has more calls of clients than it can serve in time; nothing was done, and the
+     * router does not retry. Only a call with a deadline gets this answer.
+     */
+    record Overloaded() implements PartitionResponse {}
 
     /** The write was proposed and it is not known whether it will be committed. */
     record Indeterminate() implements PartitionResponse {}

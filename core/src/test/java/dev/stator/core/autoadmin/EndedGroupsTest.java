@@ -84,7 +84,11 @@ class EndedGroupsTest {
                 sent ->
                         sent.message()
                                         instanceof
-                                        PartitionCall(var _, var _, PartitionRequest.Write write)
+                                        PartitionCall(
+                                                var _,
+                                                var _,
+                                                PartitionRequest.Write write,
+                                                var _)
                                 && SystemItems.allTables().contains(write.key())
                                 && held.add(sent);
         world.ask(NODE_A, new CreateTable(wanted("late")));

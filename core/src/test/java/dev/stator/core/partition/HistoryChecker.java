@@ -277,6 +277,7 @@ final class HistoryChecker {
             case PartitionResponse.Moved moved -> throw new AssertionError(moved);
             case Indeterminate ignored -> 0;
             case PartitionResponse.Conflict _,
+                    PartitionResponse.Overloaded _,
                     PartitionResponse.Finished _,
                     PartitionResponse.ChangesRead _,
                     PartitionResponse.KeptChanges _,

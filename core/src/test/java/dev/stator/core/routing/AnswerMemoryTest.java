@@ -46,6 +46,6 @@ class AnswerMemoryTest {
         assertThat(outcomes)
                 .containsExactly(
                         new Outcome.Served<>(LARGE),
-                        new Outcome.Failed<>(Failures.NO_ROOM_FOR_ANSWER, true));
+                        new Outcome.Failed<>(Overload.MEMORY.error(), true));
     }
 }

@@ -647,7 +647,7 @@ class RouterTest {
         LittleCluster small = new LittleCluster(new RouterLimits(5_000, 200, 800, 2_000, 2));
         Client first = small.start(calling(WRITE));
         small.start(calling(WRITE));
-        assertThat(small.start(calling(WRITE)).error()).isEqualTo(Failures.TOO_MANY_REQUESTS);
+        assertThat(small.start(calling(WRITE)).error()).isEqualTo(Overload.ROUTER.error());
         assertThat(first.end()).isNull();
         small.advance(5_010);
         assertThat(small.requestsInFlight()).isZero();

@@ -71,14 +71,14 @@ class InterruptedTransactionsTest {
 
     private static List<WriteOutcome> ask(Coordinator coordinator, WriteTransaction transaction) {
         List<WriteOutcome> told = new ArrayList<>();
-        coordinator.transactions().write(transaction, told::add);
+        coordinator.write(transaction, told::add);
         return told;
     }
 
     private static List<ReadOutcome> read(Coordinator coordinator, String... names) {
         List<ReadOutcome> told = new ArrayList<>();
         var reads = java.util.stream.Stream.of(names).map(TransactedItems::readOf).toList();
-        coordinator.transactions().read(new ReadTransaction(reads), told::add);
+        coordinator.read(new ReadTransaction(reads), told::add);
         return told;
     }
 

@@ -61,7 +61,7 @@ class OpenTransactionsTest {
         var transaction = new WriteTransaction(List.of(checkOf("a", MISSING)), Optional.empty());
         List<WriteOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < times; i++) {
-            transactions.write(transaction, outcomes::add);
+            transactions.write(transaction, partitions::call, outcomes::add);
         }
         return outcomes;
     }

@@ -311,6 +311,14 @@ final class TransactedCluster {
             alive = false;
         }
 
+        void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
+            transactions.write(transaction, this::call, then);
+        }
+
+        void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
+            transactions.read(transaction, this::call, then);
+        }
+
         Transactions transactions() {
             return transactions;
         }
@@ -431,6 +439,7 @@ final class TransactedCluster {
                 case PartitionResponse.NotLeader _,
                         PartitionResponse.NotHere _,
                         PartitionResponse.Moved _,
+                        PartitionResponse.Overloaded _,
                         PartitionResponse.Unavailable _ ->
                         again();
             }

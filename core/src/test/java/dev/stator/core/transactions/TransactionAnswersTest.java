@@ -100,14 +100,17 @@ class TransactionAnswersTest {
 
     private List<ReadOutcome> read() {
         List<ReadOutcome> told = new ArrayList<>();
-        transactions.read(new ReadTransaction(List.of(readOf("a"))), told::add);
+        transactions.read(new ReadTransaction(List.of(readOf("a"))), partitions::call, told::add);
         return told;
     }
 
     private WriteOutcome write() {
         List<WriteOutcome> told = new ArrayList<>();
         var token = Optional.of(new Token("1", "token"));
-        transactions.write(new WriteTransaction(List.of(checkOf("a", MISSING)), token), told::add);
+        transactions.write(
+                new WriteTransaction(List.of(checkOf("a", MISSING)), token),
+                partitions::call,
+                told::add);
         assertThat(told).hasSize(1);
         assertThat(transactions.activity().open()).isZero();
         return told.getFirst();

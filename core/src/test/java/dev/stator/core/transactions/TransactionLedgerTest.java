@@ -36,7 +36,8 @@ class TransactionLedgerTest {
     }
 
     private Result begin(LedgerRecord record, long tokensUntilMillis) {
-        return result((asked, then) -> ledger.begin(asked, tokensUntilMillis, then), record);
+        return result(
+                (asked, then) -> ledger.begin(asked, tokensUntilMillis, () -> true, then), record);
     }
 
     private Result decide(LedgerRecord record) {

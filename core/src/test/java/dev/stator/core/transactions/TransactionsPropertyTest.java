@@ -233,7 +233,6 @@ class TransactionsPropertyTest {
                             change(ACCOUNTS.getFirst(), another),
                             change(ACCOUNTS.getLast(), another));
             cluster.someCoordinator()
-                    .transactions()
                     .write(
                             new WriteTransaction(parts, used),
                             outcome -> {
@@ -271,7 +270,6 @@ class TransactionsPropertyTest {
             int[] answers = new int[1];
             transfer.asked++;
             cluster.someCoordinator()
-                    .transactions()
                     .write(
                             transfer.transaction,
                             outcome -> {
@@ -291,14 +289,12 @@ class TransactionsPropertyTest {
                             write(from, Optional.of(new Change.Delete()), EXISTS),
                             write(to, Optional.of(new Change.Put(item(to, 1))), MISSING));
             cluster.someCoordinator()
-                    .transactions()
                     .write(new WriteTransaction(parts, Optional.empty()), _ -> open--);
         }
 
         private void read() {
             List<Transfer> done = done();
             cluster.someCoordinator()
-                    .transactions()
                     .read(
                             readOfAll(),
                             outcome -> {
@@ -352,7 +348,7 @@ class TransactionsPropertyTest {
         private void meetAll() {
             List<ReadTransaction.Read> reads = new ArrayList<>(readOfAll().reads());
             reads.add(readOf(NOTHING));
-            cluster.someCoordinator().transactions().read(new ReadTransaction(reads), _ -> {});
+            cluster.someCoordinator().read(new ReadTransaction(reads), _ -> {});
             cluster.pass(TimeUnit.MINUTES.toMillis(1));
         }
 
@@ -360,7 +356,6 @@ class TransactionsPropertyTest {
             int[] answered = new int[1];
             List<Transfer> done = done();
             cluster.someCoordinator()
-                    .transactions()
                     .read(
                             readOfAll(),
                             outcome -> {

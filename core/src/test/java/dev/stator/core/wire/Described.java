@@ -100,6 +100,7 @@ final class Described {
     /** Whether a part of a node is as it was before messages had that part. */
     private static boolean isUnsaid(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
+                || (name.equals("timeLeftMillis") && Integer.valueOf(0).equals(value))
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("usage") && Optional.empty().equals(value));
     }

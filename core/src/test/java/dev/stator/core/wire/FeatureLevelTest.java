@@ -24,10 +24,13 @@ class FeatureLevelTest {
                             + " SplitDecided HostChild ListPartitions Moved",
                     "GroupsEnded PushSplits",
                     "Bundle AskLog LogTold ListEntries EntriesListed",
-                    "CountReplicas DescribeReplicas NoteEvent NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
+                    "Overloaded CountReplicas DescribeReplicas NoteEvent NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
+        if (text.contains("timeLeftMillis=")) {
+            return FeatureLevel.DEADLINES;
+        }
         for (int level = FeatureLevel.HIGHEST; level > FeatureLevel.FIRST; level--) {
             for (String kind : KINDS.get(level - 2).split(" ", -1)) {
                 if (text.contains("." + kind + "(")) {
@@ -45,7 +48,9 @@ class FeatureLevelTest {
     void aMessageNeedsTheLevelThatItsLatestPartCameWith() {
         for (String kind : Described.kinds(Message.class)) {
             for (int seed = 0; seed < SEEDS; seed++) {
-                Message message = new RandomMessages(seed, kind).envelope().message();
+                Envelope envelope = new RandomMessages(seed, kind).envelope();
+                int inForce = seed % 2 == 0 ? FeatureLevel.DEADLINES - 1 : FeatureLevel.DEADLINES;
+                Message message = FeatureLevel.ofRouter(envelope, inForce).message();
                 assertThat(FeatureLevel.of(message))
                         .as("%s, seed %d", kind, seed)
                         .isEqualTo(latestIn(message));

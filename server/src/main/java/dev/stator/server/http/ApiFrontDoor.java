@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.DescribeEndpointsRequest;
 import dev.stator.core.operations.api.ListTablesRequest;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.auth.CallerIdentity;
@@ -66,6 +67,22 @@ final class ApiFrontDoor {
         this.bodyBytesMax = bodyBytesMax;
     }
 
+    /** Whether the request would be refused for the load, as far as its head tells. */
+    boolean refuses(HttpRequest request, LoopContext loop) {
+        Optional<Operation> operation = operationOf(request);
+        return operation.isPresent() && handler.refuses(operation.get(), loop.index());
+    }
+
+    /** Answers a request whose body was dropped unread. */
+    void refuse(Exchange exchange, HttpRequest request, Overload cause) {
+        operationOf(request).ifPresent(exchange::isOf);
+        exchange.fail(cause.error());
+    }
+
+    private static Optional<Operation> operationOf(HttpRequest request) {
+        return Operation.forTarget(request.headers().get(TARGET));
+    }
+
     /** Takes a request; its body is not touched after this call. */
     void handle(Exchange exchange, HttpRequest request, Body body) {
         HttpMethod method = request.method();
@@ -125,11 +142,14 @@ final class ApiFrontDoor {
             Exchange exchange, HttpRequest request, RequestTarget target, Bodies bodies) {
         Body sent = bodies.sent;
         Body body = bodies.plain;
-        Optional<Operation> operation = Operation.forTarget(request.headers().get(TARGET));
+        Optional<Operation> operation = operationOf(request);
         if (operation.isEmpty()) {
             throw unlessMalformed(body, new ApiException(new ApiError.UnknownOperation("")));
         }
         exchange.isOf(operation.get());
+        if (handler.refuses(operation.get(), exchange.loop().index())) {
+            throw new ApiException(Overload.ROUTER.error());
+        }
         CallerIdentity caller;
         try {
             caller =

@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 
@@ -11,6 +12,14 @@ public interface ApiHandler {
      * call is answered once, now or later, by any thread.
      */
     void handle(ApiCall call);
+
+    /**
+     * Whether a request of the operation would be refused for the load, so that it need not be
+     * read. Called by the event loop with that index.
+     */
+    default boolean refuses(Operation operation, int eventLoopIndex) {
+        return false;
+    }
 
     /** What {@code GET /} answers in place of "healthy"; must not block either. */
     default Optional<ApiError> healthError() {

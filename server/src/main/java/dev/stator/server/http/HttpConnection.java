@@ -1,6 +1,7 @@
 package dev.stator.server.http;
 
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.http.Response.Connection;
 import dev.stator.server.metrics.RequestMeter;
@@ -42,6 +43,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final byte[] CONTINUE = ResponseHead.ascii("HTTP/1.1 100 Continue\r\n\r\n");
+
+    /** A body of this length is not even kept where its request would be refused for the load. */
+    private static final int LONG_BODY_BYTES = 16 << 10;
 
     private enum State {
         OPEN,
@@ -158,8 +162,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void onPart(HttpObject part) {
         if (part instanceof HttpRequest request) {
             headSinceNanos = System.nanoTime();
-            assembly.begin(request)
-                    .ifPresentOrElse(this::refuse, () -> continueIfExpected(request));
+            assembly.begin(request).ifPresentOrElse(this::refuse, () -> onHead(request));
         }
         if (part instanceof HttpContent content && state == State.OPEN) {
             if (part.decoderResult().isFailure()) {
@@ -171,6 +174,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 onComplete();
             }
         }
+    }
+
+    private void onHead(HttpRequest request) {
+        if (HttpUtil.getContentLength(request, 0L) >= LONG_BODY_BYTES
+                && server.frontDoor().refuses(request, loop)) {
+            assembly.drop(Overload.ROUTER);
+        }
+        continueIfExpected(request);
     }
 
     private void onComplete() {
@@ -185,7 +196,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             state = State.LAST;
         }
         try {
-            server.frontDoor().handle(exchange, request, assembly.body());
+            Overload refusal = assembly.refusal();
+            if (refusal == null) {
+                server.frontDoor().handle(exchange, request, assembly.body());
+            } else {
+                server.frontDoor().refuse(exchange, request, refusal);
+            }
         } finally {
             assembly.clear();
         }
@@ -268,6 +284,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
         exchange.count(ErrorMapping.outcome(error));
+        Overload.of(error).ifPresent(loop.meter()::refused);
         respond(exchange, server.responses().error(exchange, error, channel.alloc()));
     }
 

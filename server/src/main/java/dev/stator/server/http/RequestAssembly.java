@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.core.routing.Overload;
 import dev.stator.server.http.BodyDecompression.Body;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -23,6 +24,8 @@ final class RequestAssembly {
     private @Nullable HttpRequest head;
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
     private long budgetedBytes;
+    private long receivedBytes;
+    private @Nullable Overload refusal;
 
     RequestAssembly(int bodyBytesMax, BufferBudget budget, ByteBufAllocator allocator) {
         this.bodyBytesMax = bodyBytesMax;
@@ -57,11 +60,15 @@ final class RequestAssembly {
         if (request == null || bytes == 0) {
             return Optional.empty();
         }
-        if (body.readableBytes() + bytes > bodyBytesMax) {
+        receivedBytes += bytes;
+        if (receivedBytes > bodyBytesMax) {
             return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         }
-        if (!budget.tryTake(bytes)) {
-            return Optional.of(HttpResponseStatus.SERVICE_UNAVAILABLE);
+        if (refusal == null && !budget.tryTake(bytes)) {
+            drop(Overload.MEMORY);
+        }
+        if (refusal != null) {
+            return Optional.empty();
         }
         budgetedBytes += bytes;
         if (body.capacity() == 0) {
@@ -73,6 +80,21 @@ final class RequestAssembly {
         return Optional.empty();
     }
 
+    /**
+     * Frees the body, and keeps nothing of its rest. The request is still read to its end: a client
+     * that is cut off while it sends sees a broken connection, and cannot know that nothing was
+     * done.
+     */
+    void drop(Overload cause) {
+        refusal = cause;
+        freeBody();
+    }
+
+    /** Why the body was dropped; null where it is kept. */
+    @Nullable Overload refusal() {
+        return refusal;
+    }
+
     /** The body as it is, valid until {@link #clear}. */
     Body body() {
         return new Body(
@@ -82,6 +104,12 @@ final class RequestAssembly {
     /** Forgets the request and frees its body. */
     void clear() {
         head = null;
+        refusal = null;
+        receivedBytes = 0;
+        freeBody();
+    }
+
+    private void freeBody() {
         body.release();
         body = Unpooled.EMPTY_BUFFER;
         budget.giveBack(budgetedBytes);

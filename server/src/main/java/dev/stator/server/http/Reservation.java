@@ -1,6 +1,6 @@
 package dev.stator.server.http;
 
-import dev.stator.model.error.ApiError;
+import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.json.ParseMemory;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,11 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Reservation {
     private static final long RELEASED = Long.MIN_VALUE / 2;
-
-    private static final ApiError NO_ROOM =
-            new ApiError.ServiceUnavailable(
-                    "The requests in flight take all the memory that the server has for them."
-                            + " Nothing was done; try again.");
 
     private final BufferBudget budget;
 
@@ -54,7 +49,7 @@ final class Reservation {
                                 .formatted(budget.maxBytes() >> 20));
             }
             if (!tryTake(bytes)) {
-                throw new ApiException(NO_ROOM);
+                throw new ApiException(Overload.MEMORY.error());
             }
         };
     }

@@ -1,6 +1,7 @@
 package dev.stator.server.metrics;
 
 import dev.stator.core.operations.api.Operation;
+import dev.stator.core.routing.Overload;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -40,7 +42,12 @@ public final class RequestMeter {
     private final Map<Operation, Map<Outcome, AtomicLongArray>> counts =
             new EnumMap<>(Operation.class);
 
+    private final Map<Overload, AtomicLong> refusals = new EnumMap<>(Overload.class);
+
     public RequestMeter() {
+        for (Overload cause : Overload.values()) {
+            refusals.put(cause, new AtomicLong());
+        }
         for (Operation operation : Operation.values()) {
             Map<Outcome, AtomicLongArray> ofOperation = new EnumMap<>(Outcome.class);
             for (Outcome outcome : Outcome.values()) {
@@ -59,6 +66,15 @@ public final class RequestMeter {
         AtomicLongArray ofKind = counts(operation, outcome);
         add(ofKind, bucket(nanos), 1);
         add(ofKind, SUM_NANOS, nanos);
+    }
+
+    /** Counts a request that was refused under load. */
+    public void refused(Overload cause) {
+        Objects.requireNonNull(refusals.get(cause)).incrementAndGet();
+    }
+
+    public long refusals(Overload cause) {
+        return Objects.requireNonNull(refusals.get(cause)).get();
     }
 
     private static void add(AtomicLongArray counts, int at, long what) {

@@ -1,5 +1,6 @@
 package dev.stator.server.node;
 
+import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.http.ApiCall;
@@ -31,6 +32,11 @@ final class EmbeddedHandler implements ApiHandler {
         this.routers = routers;
         asDynamoDbLocal = config.asDynamoDbLocal();
         isSeeded = config.seed().isEmpty();
+    }
+
+    @Override
+    public boolean refuses(Operation operation, int eventLoopIndex) {
+        return routers.refuses(operation, eventLoopIndex);
     }
 
     @Override

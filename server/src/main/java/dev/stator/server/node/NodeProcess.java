@@ -165,7 +165,10 @@ final class NodeProcess implements RunningServer {
                         nodes.present().nodes(),
                         config.access(),
                         false,
-                        envelope -> sendOfRouter(envelope, transport),
+                        envelope ->
+                                sendOfRouter(
+                                        FeatureLevel.ofRouter(envelope, levels.inForce()),
+                                        transport),
                         () -> new MonotonicClock()::nanos);
         routers = Optional.of(own);
         News news = new News(levels, transport, nodes, clocks);

@@ -506,6 +506,10 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         return LongStream.concat(LongStream.of(lastGroup), LongStream.concat(own, known)).max();
     }
 
+    long refusedCalls() {
+        return shards.stream().mapToLong(ShardRunner::refusedCalls).sum();
+    }
+
     /** The last group of which it had a replica when it was opened. */
     long lastGroup() {
         return lastGroup;

@@ -96,6 +96,7 @@ final class ProcessMetrics {
         List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         all.metricSnapshot(RequestMeter.snapshot(http.meters()));
+        OverloadMetrics.addTo(all, http.meters(), nodes);
         all.metricSnapshot(
                 gauge("stator_connections", "Open connections of clients.")
                         .dataPoint(point(http.openConnections(), Labels.EMPTY))

@@ -2,6 +2,7 @@ package dev.stator.server.node;
 
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Router;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.error.ApiError;
@@ -25,6 +26,11 @@ record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements
     private static final ApiResponse READY = new ListTablesResponse(List.of(), Optional.empty());
     private static final ApiError NOT_READY =
             new ApiError.ServiceUnavailable("The node does not know which tables there are");
+
+    @Override
+    public boolean refuses(Operation operation, int eventLoopIndex) {
+        return routers.refuses(operation, eventLoopIndex);
+    }
 
     @Override
     public void handle(ApiCall call) {

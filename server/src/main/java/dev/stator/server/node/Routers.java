@@ -2,6 +2,7 @@ package dev.stator.server.node;
 
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterPlace;
@@ -112,6 +113,12 @@ final class Routers implements ApiHandler, LocalTransport.RouterSide {
                 call.request(),
                 new Caller(call.caller().accountId(), access.regionFor(call.caller().region())),
                 call);
+    }
+
+    @Override
+    public boolean refuses(Operation operation, int eventLoopIndex) {
+        RouterRunner router = byInstance.get(eventLoopIndex);
+        return router != null && router.refuses(operation);
     }
 
     /** Tells whether the router of a call can ask a MemDS node. */

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * each batch of them lets the owner finish what the batch has begun. What other processes send is
  * {@linkplain #offer bounded} here; the rest by what feeds it (the bytes of the requests that HTTP
  * has taken, one completion for each read or write).
+ *
+ * <p>Calls of clients {@linkplain #offerLast wait apart}, behind the other tasks: replication and
+ * completions finish work that is paid for, while a call begins more.
  */
 public final class EventLoop implements AutoCloseable {
     /** Tasks that are run before what they caused is written and sent together. */
@@ -23,6 +26,9 @@ public final class EventLoop implements AutoCloseable {
      * nodes that want to be heard.
      */
     private static final long BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** Calls of clients that a batch runs even where other tasks have filled it. */
+    private static final int CALLS_MIN = 16;
 
     /** What a message takes in memory besides its bytes on the wire. */
     private static final int MESSAGE_BYTES = 256;
@@ -44,7 +50,12 @@ public final class EventLoop implements AutoCloseable {
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Runnable> urgentTasks = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Runnable> calls = new ConcurrentLinkedQueue<>();
     private final AtomicLong offeredBytes = new AtomicLong();
+
+    /** The part of the offered bytes that is of calls. */
+    private final AtomicLong callBytes = new AtomicLong();
+
     private final LongSupplier clock;
     private final Consumer<Throwable> onFailure;
     private final LoopHost thread;
@@ -62,6 +73,7 @@ public final class EventLoop implements AutoCloseable {
     private final AtomicLong busyNanos = new AtomicLong();
 
     private long batchBeganNanos;
+    private int callsRun;
 
     /**
      * @param thread may run other loops besides
@@ -135,7 +147,34 @@ public final class EventLoop implements AutoCloseable {
         return true;
     }
 
-    /** The same before all tasks that are not urgent. */
+    /**
+     * Like {@link #offer} for the call of a client, which runs behind all other tasks. Calls take
+     * half of the bytes at most, so that they never have a message of replication dropped.
+     */
+    public boolean offerLast(Runnable call, int wireBytes, long waitingBytesMax) {
+        if (wireBytes == 0) {
+            calls.add(call);
+        } else if (callBytes.get() >= waitingBytesMax / 2
+                || offeredBytes.get() >= waitingBytesMax) {
+            return false;
+        } else {
+            long bytes = (long) MESSAGE_BYTES + wireBytes;
+            countCall(bytes);
+            calls.add(() -> {
+                countCall(-bytes);
+                call.run();
+            });
+        }
+        thread.wake();
+        return true;
+    }
+
+    private void countCall(long bytes) {
+        callBytes.addAndGet(bytes);
+        offeredBytes.addAndGet(bytes);
+    }
+
+    /** Like {@link #execute}, before all tasks that are not urgent. */
     public void executeFirst(Runnable task) {
         urgentTasks.add(task);
         thread.wake();
@@ -206,7 +245,7 @@ public final class EventLoop implements AutoCloseable {
 
     /** Whether there is something to do before the tick that the last turn told of. */
     boolean hasWork() {
-        return closed || isNew || !tasks.isEmpty() || !urgentTasks.isEmpty();
+        return closed || isNew || !tasks.isEmpty() || !urgentTasks.isEmpty() || !calls.isEmpty();
     }
 
     /** Whether it will run nothing any more. */
@@ -216,7 +255,7 @@ public final class EventLoop implements AutoCloseable {
 
     private int runBatch() {
         int done = 0;
-
+        callsRun = 0;
         Runnable task = nextTask();
         while (task != null) {
             // Later than what the task tells of: a lease that was granted or is checked at this
@@ -230,14 +269,29 @@ public final class EventLoop implements AutoCloseable {
             task =
                     done < BATCH_MAX && nowNanos - batchBeganNanos < BATCH_NANOS_MAX
                             ? nextTask()
-                            : null;
+                            : nextCallOwed();
         }
         return done;
     }
 
     private @Nullable Runnable nextTask() {
         Runnable urgent = urgentTasks.poll();
-        return urgent == null ? tasks.poll() : urgent;
+        Runnable task = urgent == null ? tasks.poll() : urgent;
+        return task == null ? nextCall() : task;
+    }
+
+    private @Nullable Runnable nextCall() {
+        callsRun++;
+        return calls.poll();
+    }
+
+    /** A batch that is full still runs a few calls, for as long again at most. */
+    private @Nullable Runnable nextCallOwed() {
+        boolean isOwed =
+                callsRun == 0
+                        || (callsRun < CALLS_MIN
+                                && nowNanos - batchBeganNanos < 2 * BATCH_NANOS_MAX);
+        return isOwed ? nextCall() : null;
     }
 
     /**

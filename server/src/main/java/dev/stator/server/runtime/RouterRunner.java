@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.stator.core.operations.Operations;
 import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Caller;
 import dev.stator.core.routing.Router;
 import dev.stator.core.routing.RouterLimits;
@@ -181,6 +182,11 @@ public final class RouterRunner {
     /** Tells whether a MemDS node answers; from any thread. */
     public void askMemDs(Consumer<Boolean> then) {
         execute(() -> contained(() -> router.askMemDs(then, clock.getAsLong())));
+    }
+
+    /** See {@link Router#refuses}; to be called on the event loop. */
+    public boolean refuses(Operation operation) {
+        return router.refuses(operation);
     }
 
     /** Runs a request; to be called on the event loop. */

@@ -110,6 +110,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     private volatile long snapshotBytes;
     private final StorageShard shard;
     private final ShardGets gets;
+    private final ClientCalls clientCalls = new ClientCalls(this::take, this::send);
     private final SplitLimits splitLimits = SplitProperties.limits();
 
     /** Of the present batch of tasks. Owned by the loop. */
@@ -182,10 +183,9 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
                 && node.featureLevel() < FeatureLevel.GROUPS_END) {
             return; // It comes again; the directory is to have the level before the WAL has this.
         }
-        Runnable task = () -> take(envelope);
         if (envelope.message() instanceof Message.BetweenNodes) {
-            loop.executeFirst(task);
-        } else if (!loop.offer(task, wireBytes, node.incomingBytesMax())
+            loop.executeFirst(() -> take(envelope));
+        } else if (!offer(envelope, wireBytes)
                 && envelope.message() instanceof Message.PartitionCall call) {
             node.send(
                     new Envelope(
@@ -193,6 +193,20 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
                             envelope.from(),
                             new Message.PartitionAnswer(call.callId(), TOO_BUSY)));
         }
+    }
+
+    private boolean offer(Envelope envelope, int wireBytes) {
+        if (envelope.message() instanceof Message.PartitionCall call && call.hasDeadline()) {
+            long arrivedNanos = System.nanoTime();
+            Runnable task = () -> clientCalls.take(envelope, call, arrivedNanos, System.nanoTime());
+            return loop.offerLast(task, wireBytes, node.incomingBytesMax());
+        }
+        return loop.offer(() -> take(envelope), wireBytes, node.incomingBytesMax());
+    }
+
+    /** Returns how many calls of clients were refused for their waiting time; by any thread. */
+    public long refusedCalls() {
+        return clientCalls.refused();
     }
 
     private void take(Envelope envelope) {

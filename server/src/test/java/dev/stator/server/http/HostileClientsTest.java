@@ -165,7 +165,15 @@ class HostileClientsTest {
                 client.send(RawClient.post("ListTables", 100_000) + "a".repeat(99_990));
             }
             await().until(() -> server.bufferedBytes() >= 999_900);
-            assertRefused(503, RawClient.post("ListTables", 200) + " ".repeat(200));
+            try (RawClient client = new RawClient(server)) {
+                for (int i = 0; i < 2; i++) { // The connection stays open.
+                    Response refused =
+                            client.exchange(RawClient.post("ListTables", 200) + " ".repeat(200));
+                    assertThat(refused.status()).isEqualTo(503);
+                    assertThat(refused.text())
+                            .contains("ServiceUnavailableException", "Nothing was done");
+                }
+            }
         } finally {
             for (RawClient client : clients) {
                 client.close();

@@ -59,6 +59,7 @@ public final class LevelChecker implements ShardWatch {
     /** Of messages that nobody sends before their level is in force. */
     private static int guardedLevel(Message message) {
         return switch (message) {
+            case Message.PartitionCall call when call.hasDeadline() -> 9;
             case AdminMessage.AdminAnswer(var _, AdminMessage.AdminResponse.NamedStream _),
                     AdminMessage.AdminAnswer(var _, AdminMessage.AdminResponse.Tags _) ->
                     9;
@@ -105,7 +106,7 @@ public final class LevelChecker implements ShardWatch {
             case Message.PartitionAnswer(var _, PartitionResponse.ShardEnded _) -> 4;
             case Message.Replication(var _, GroupMessage.Removed _) -> 3;
             case Message.Replication(var _, GroupMessage.Left _) -> 3;
-            case Message.PartitionCall(var _, var _, PartitionRequest.ReadChanges _) -> 2;
+            case Message.PartitionCall(var _, var _, PartitionRequest.ReadChanges _, var _) -> 2;
             default -> 1;
         };
     }

@@ -30,7 +30,11 @@ final class InFlightWatch {
     void arriving(Envelope envelope) {
         if (envelope.message()
                 instanceof
-                Message.PartitionCall(long callId, GroupId group, PartitionRequest.Write write)) {
+                Message.PartitionCall(
+                        long callId,
+                        GroupId group,
+                        PartitionRequest.Write write,
+                        var _)) {
             Place place = new Place(group, write.key());
             if (calls.put(new Caller(envelope.from(), callId), place) == null) {
                 int underWay = writes.merge(place, 1, Integer::sum);

@@ -65,10 +65,10 @@ final class MessageWatch {
                     happened(RareEvent.OUTCOME_UNKNOWN);
             case Message.PartitionAnswer(var _, PartitionResponse.ConditionFailed _) ->
                     happened(RareEvent.CONDITION_FAILED);
-            case Message.PartitionCall(var _, var _, PartitionRequest.Prepare prepare) ->
+            case Message.PartitionCall(var _, var _, PartitionRequest.Prepare prepare, var _) ->
                     prepared.putIfAbsent(
                             prepare.mark().id(), new Prepared(sender, simulation.nowNanos()));
-            case Message.PartitionCall(var _, var _, PartitionRequest.Finish finish) ->
+            case Message.PartitionCall(var _, var _, PartitionRequest.Finish finish, var _) ->
                     finished(sender, finish);
             default -> {}
         }

@@ -13,6 +13,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Latency;
@@ -63,7 +64,12 @@ final class RouterProcess {
                         RouterLimits.DEFAULT,
                         random.nextLong(),
                         Operations::start,
-                        process.node().cluster().network()::send);
+                        this::send);
+    }
+
+    private void send(Envelope envelope) {
+        SimulatedCluster cluster = process.node().cluster();
+        cluster.network().send(FeatureLevel.ofRouter(envelope, cluster.versions().told()));
     }
 
     void start() {

@@ -97,7 +97,11 @@ final class AnswersUncommitted implements ShardPlant {
     public Optional<Envelope> arriving(Envelope envelope) {
         if (envelope.message()
                 instanceof
-                Message.PartitionCall(long callId, GroupId group, PartitionRequest.Write write)) {
+                Message.PartitionCall(
+                        long callId,
+                        GroupId group,
+                        PartitionRequest.Write write,
+                        var _)) {
             Image image = uncommitted.get(new Place(group, write.key()));
             boolean fails =
                     image != null

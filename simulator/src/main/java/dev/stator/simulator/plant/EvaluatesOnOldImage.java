@@ -61,7 +61,11 @@ final class EvaluatesOnOldImage implements ShardPlant {
         reader = null;
         if (!(envelope.message()
                 instanceof
-                Message.PartitionCall(long callId, GroupId group, PartitionRequest.Write write))) {
+                Message.PartitionCall(
+                        long callId,
+                        GroupId group,
+                        PartitionRequest.Write write,
+                        var _))) {
             return Optional.of(envelope);
         }
         Place place = new Place(group, write.key());

@@ -33,7 +33,11 @@ final class ForgetsPrepared implements ShardPlant {
     public Optional<Envelope> arriving(Envelope envelope) {
         if (!(envelope.message()
                 instanceof
-                Message.PartitionCall(var _, GroupId group, PartitionRequest.Prepare prepare))) {
+                Message.PartitionCall(
+                        var _,
+                        GroupId group,
+                        PartitionRequest.Prepare prepare,
+                        var _))) {
             return Optional.of(envelope);
         }
         Place place = new Place(group, prepare.key());

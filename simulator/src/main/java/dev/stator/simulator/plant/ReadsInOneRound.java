@@ -38,7 +38,8 @@ final class ReadsInOneRound implements ShardPlant {
                                 Message.PartitionCall(
                                         long callId,
                                         var _,
-                                        PartitionRequest.ReadVersion _)
+                                        PartitionRequest.ReadVersion _,
+                                        var _)
                         && delayed.add(new Caller(envelope.from(), callId));
         if (!first) {
             return Optional.of(envelope);

@@ -85,7 +85,8 @@ final class Rewriting {
                             Message.PartitionCall(
                                     long callId,
                                     GroupId group,
-                                    PartitionRequest.Get(var key, var consistent, var projection))
+                                    PartitionRequest.Get(var key, var consistent, var projection),
+                                    var _)
                     && consistent) {
                 PartitionRequest.Get get = new PartitionRequest.Get(key, false, projection);
                 return Optional.of(

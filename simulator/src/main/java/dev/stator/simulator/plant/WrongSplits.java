@@ -84,7 +84,11 @@ final class WrongSplits {
         public Optional<Envelope> arriving(Envelope envelope) {
             if (envelope.message()
                     instanceof
-                    Message.PartitionCall(long id, GroupId group, PartitionRequest.Get get)) {
+                    Message.PartitionCall(
+                            long id,
+                            GroupId group,
+                            PartitionRequest.Get get,
+                            var _)) {
                 asked.put(new Call(envelope.from(), id), new Place(group.value(), get.key()));
             }
             return Optional.of(envelope);
@@ -125,7 +129,8 @@ final class WrongSplits {
                             Message.PartitionCall(
                                     long id,
                                     GroupId group,
-                                    PartitionRequest.ReadChanges read)
+                                    PartitionRequest.ReadChanges read,
+                                    var _)
                     && firstLsns.getOrDefault(group.value(), -1L) == read.afterLsn()) {
                 var later =
                         new PartitionRequest.ReadChanges(

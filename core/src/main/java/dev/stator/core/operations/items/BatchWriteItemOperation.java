@@ -45,10 +45,11 @@ import org.jspecify.annotations.Nullable;
  * The whole batch is checked before anything is written.
  *
  * <p>Writes that certainly were not done come back as unprocessed; if none was done, the first
- * error is the answer. A write that was refused is the answer, too: to repeat it would never
- * succeed. So is one whose outcome is not known, although others of the batch were done. To repeat
- * the batch, as clients do after an InternalServerError, changes nothing more; but "unprocessed"
- * would say that it was not done, while it may still be done after the client's next write.
+ * error is the answer. A write that was refused as invalid is the answer, too: to repeat it would
+ * never succeed. So is one whose outcome is not known, although others of the batch were done. To
+ * repeat the batch, as clients do after an InternalServerError, changes nothing more; but
+ * "unprocessed" would say that it was not done, while it may still be done after the client's next
+ * write.
  */
 public final class BatchWriteItemOperation {
     static final int MAX_WRITES = 25;
@@ -199,7 +200,7 @@ public final class BatchWriteItemOperation {
                                 written(write, written);
                         case Outcome.Served(
                                         PartitionResponse.Refused(ApiError error, int ignored)) ->
-                                decided(error);
+                                refused(error);
                         case Outcome.Served(PartitionResponse.Conflict _) ->
                                 failed(Refusal.TRANSACTION_CONFLICT);
                         case Outcome.Served(PartitionResponse.ConditionFailed _) ->
@@ -235,6 +236,16 @@ public final class BatchWriteItemOperation {
                                         sizes,
                                         written.before().orElse(null),
                                         after));
+    }
+
+    /** A write that was refused for the load may succeed later, so it counts as unprocessed. */
+    private void refused(ApiError error) {
+        if (error instanceof ApiError.ProvisionedThroughputExceeded
+                || error instanceof ApiError.ServiceUnavailable) {
+            failed(error);
+        } else {
+            decided(error);
+        }
     }
 
     private void failed(ApiError error) {

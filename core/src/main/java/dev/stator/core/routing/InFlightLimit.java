@@ -1,0 +1,141 @@
+package dev.stator.core.routing;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How many requests of one operation a router lets be in flight. The limit follows from how long
+ * requests wait, wherever they do: for a processor, a disk, a follower or a queue. It needs no
+ * measure of what a request costs.
+ *
+ * <p>Time is cut into intervals. An interval is <i>slow</i> where most of the requests that ended
+ * in it took longer than {@link #SLOW_NANOS}, and <i>late</i> where most took longer than {@link
+ * #LATE_NANOS}. A majority decides, so one partition without a leader limits nobody. An interval in
+ * which nothing ended says nothing, so neither does a pause.
+ *
+ * <pre>
+ * OPEN      no limit. After two slow intervals: LIMITED, a quarter above the most that were in
+ *           flight. A closed loop of clients stays below that; a growing queue reaches it
+ * LIMITED   the limit is at least the number of requests that were served in the last 1.5 s. After
+ *           four late intervals it is that number, so that by Little's law a request takes 1.5 s.
+ *           After 2 s without a slow interval and without a refusal: OPEN
+ * </pre>
+ */
+final class InFlightLimit {
+    static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final int SLOW_INTERVALS_TO_LIMIT = 2;
+    private static final int LATE_INTERVALS_TO_LOWER = 4;
+    private static final int CALM_INTERVALS_TO_OPEN = 8;
+    private static final int SERVED_INTERVALS = 6;
+
+    /** So many requests are always let in, so that the router sees when the cluster recovers. */
+    private static final int LIMIT_MIN = 4;
+
+    private static final int OPEN = Integer.MAX_VALUE;
+
+    private int limit = OPEN;
+    private int inFlight;
+
+    /** The most that were in flight since the last interval that was not slow. */
+    private int peak;
+
+    /** The requests served in each of the last intervals; a ring. */
+    private final int[] servedBefore = new int[SERVED_INTERVALS];
+
+    private int oldest;
+    private int slowIntervals;
+    private int lateIntervals;
+    private int calmIntervals;
+
+    // The present interval.
+    private long endNanos;
+    private int ended;
+    private int served;
+    private int slow;
+    private int late;
+    private boolean hasRefused;
+
+    InFlightLimit(long nowNanos) {
+        endNanos = nowNanos + INTERVAL_NANOS;
+    }
+
+    /** Whether a request that arrives now is refused. */
+    boolean refuses(long nowNanos) {
+        advance(nowNanos);
+        boolean isFull = inFlight >= limit;
+        hasRefused |= isFull;
+        return isFull;
+    }
+
+    void begin() {
+        peak = Math.max(peak, ++inFlight);
+    }
+
+    /** A request has got the answers of its partitions. */
+    void served(long tookNanos, long nowNanos) {
+        count(tookNanos, nowNanos);
+        served++;
+    }
+
+    /** A request has run into its deadline, or a storage node has refused it for its load. */
+    void overdue(long nowNanos) {
+        count(Long.MAX_VALUE, nowNanos);
+    }
+
+    /** A request has ended in a way that says nothing about the load. */
+    void left() {
+        inFlight--;
+    }
+
+    private void count(long tookNanos, long nowNanos) {
+        advance(nowNanos);
+        inFlight--;
+        ended++;
+        slow += tookNanos > SLOW_NANOS ? 1 : 0;
+        late += tookNanos > LATE_NANOS ? 1 : 0;
+    }
+
+    private void advance(long nowNanos) {
+        if (nowNanos - endNanos < 0) {
+            return;
+        }
+        long intervals = (nowNanos - endNanos) / INTERVAL_NANOS + 1;
+        endNanos += intervals * INTERVAL_NANOS;
+        for (long i = Math.min(intervals, CALM_INTERVALS_TO_OPEN + 1); i > 0; i--) {
+            endInterval();
+        }
+    }
+
+    private void endInterval() {
+        if (ended > 0 || inFlight == 0) {
+            servedBefore[oldest] = served;
+            oldest = (oldest + 1) % SERVED_INTERVALS;
+            slowIntervals = slow * 2 > ended ? slowIntervals + 1 : 0;
+            lateIntervals = late * 2 > ended ? lateIntervals + 1 : 0;
+            calmIntervals = slowIntervals > 0 || hasRefused ? 0 : calmIntervals + 1;
+            limit = nextLimit();
+            peak = slowIntervals > 0 ? peak : inFlight;
+        }
+        ended = 0;
+        served = 0;
+        slow = 0;
+        late = 0;
+        hasRefused = false;
+    }
+
+    private int nextLimit() {
+        if (limit == OPEN) {
+            return slowIntervals < SLOW_INTERVALS_TO_LIMIT ? OPEN : peak + peak / 4 + LIMIT_MIN;
+        }
+        if (calmIntervals >= CALM_INTERVALS_TO_OPEN) {
+            return OPEN;
+        }
+        int servedLately = Math.max(Arrays.stream(servedBefore).sum(), LIMIT_MIN);
+        return lateIntervals >= LATE_INTERVALS_TO_LOWER
+                ? servedLately
+                : Math.max(limit, servedLately);
+    }
+}

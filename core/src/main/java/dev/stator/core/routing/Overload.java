@@ -1,0 +1,36 @@
+package dev.stator.core.routing;
+
+import dev.stator.model.error.ApiError;
+import java.util.Optional;
+
+/** The causes for which a request is refused under load. Nothing was done, and SDKs retry. */
+public enum Overload {
+    /** A router has more requests in flight than the cluster finishes in time. */
+    ROUTER("The server has too many requests in flight."),
+
+    /** A call has waited too long for its storage node. */
+    NODE("The storage node has more requests than it can serve in time."),
+
+    /** The requests in flight have used up their share of the heap. */
+    MEMORY("The requests in flight take all the memory that the server has for them.");
+
+    private final String message;
+
+    Overload(String cause) {
+        message = cause + " Nothing was done; try again.";
+    }
+
+    public ApiError error() {
+        return new ApiError.ServiceUnavailable(message);
+    }
+
+    /** Returns the cause of an error; empty where it is no refusal under load. */
+    public static Optional<Overload> of(ApiError error) {
+        for (Overload cause : values()) {
+            if (cause.message.equals(error.message())) {
+                return Optional.of(cause);
+            }
+        }
+        return Optional.empty();
+    }
+}
