@@ -13,6 +13,8 @@ public final class Item {
     /** An item in another form, of which its attributes are made once somebody asks for them. */
     public interface Form {
         AttributesBuilder attributes();
+
+        boolean isEmpty();
     }
 
     private final @Nullable Form form;
@@ -68,7 +70,7 @@ public final class Item {
     }
 
     public boolean isEmpty() {
-        return attributes().isEmpty();
+        return form == null ? attributes().isEmpty() : form.isEmpty();
     }
 
     @Override

@@ -2,9 +2,11 @@ package dev.stator.core.wire;
 
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
+import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
+import java.util.Optional;
 
 /** What is asked of partitions, and their answers. */
 final class PartitionCodec {
@@ -334,25 +336,25 @@ final class PartitionCodec {
         return switch (kind) {
             case WRITTEN ->
                     new PartitionResponse.Written(
-                            Fields.readItem(reader),
-                            Fields.readItem(reader),
+                            readAnsweredItem(reader),
+                            readAnsweredItem(reader),
                             reader.readZigzag32(),
                             reader.readZigzag32(),
                             reader.readVarint());
             case CONDITION_FAILED ->
                     new PartitionResponse.ConditionFailed(
-                            Fields.readItem(reader), reader.readZigzag32());
+                            readAnsweredItem(reader), reader.readZigzag32());
             case REFUSED ->
                     new PartitionResponse.Refused(ErrorCodec.read(reader), reader.readZigzag32());
-            case GOT -> new PartitionResponse.Got(Fields.readItem(reader), reader.readZigzag32());
+            case GOT -> new PartitionResponse.Got(readAnsweredItem(reader), reader.readZigzag32());
             case PAGE ->
                     new PartitionResponse.Page(
-                            Fields.readList(reader, 1, ItemCodec::readItem),
+                            Fields.readList(reader, 1, ItemCodec::readEncoded),
                             reader.readZigzag32(),
                             reader.readZigzag32(),
                             reader.readZigzag(),
                             new PartitionResponse.Fetched(reader.readVarint(), reader.readVarint()),
-                            Fields.readItem(reader));
+                            readAnsweredItem(reader));
             case NOT_LEADER ->
                     new PartitionResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));
             case NOT_HERE -> new PartitionResponse.NotHere();
@@ -366,7 +368,7 @@ final class PartitionCodec {
             case UNTIMELY -> new PartitionResponse.Untimely(reader.readVarint());
             case GOT_VERSION ->
                     new PartitionResponse.GotVersion(
-                            Fields.readItem(reader),
+                            readAnsweredItem(reader),
                             reader.readBoolean(),
                             reader.readZigzag32(),
                             reader.readZigzag());
@@ -381,5 +383,10 @@ final class PartitionCodec {
             case SHARD_ENDED -> new PartitionResponse.ShardEnded();
             default -> throw Fields.unknown("kind of answer of a partition", kind);
         };
+    }
+
+    /** The item stays encoded, so it takes no more memory than its request has reserved. */
+    private static Optional<Item> readAnsweredItem(BinaryReader reader) {
+        return Fields.readOptional(reader, ItemCodec::readEncoded);
     }
 }

@@ -102,7 +102,10 @@ class OverloadTest {
             serve(WRITTEN);
         }
         cluster.advance(STEP_MILLIS);
-        running.removeIf(client -> client.end() instanceof End end && ends.add(end));
+        running.removeIf(client -> {
+            End end = client.end();
+            return end != null && ends.add(end);
+        });
     }
 
     private void run(int seconds, int arrivals, int served) {

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
@@ -29,15 +28,16 @@ public final class Documents {
 
     private static final int NAME_LENGTH_MAX = 1 << 20;
 
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder()
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder()
-                                    .maxNestingDepth(NESTING_MAX)
-                                    .maxNameLength(NAME_LENGTH_MAX)
-                                    .build())
-                    .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
-                    .build();
+    private static final JsonParsers PARSERS =
+            new JsonParsers(() ->
+                    JsonFactory.builder()
+                            .streamReadConstraints(
+                                    StreamReadConstraints.builder()
+                                            .maxNestingDepth(NESTING_MAX)
+                                            .maxNameLength(NAME_LENGTH_MAX)
+                                            .build())
+                            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+                            .build());
 
     private final JsonParser parser;
     private final Set<String> skipped;
@@ -102,7 +102,7 @@ public final class Documents {
     }
 
     static JsonParser parser(byte[] text) {
-        return FACTORY.createParser(ObjectReadContext.empty(), text);
+        return PARSERS.of(text, 0, text.length);
     }
 
     private static AttributeValue read(

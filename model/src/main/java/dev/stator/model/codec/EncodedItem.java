@@ -49,6 +49,11 @@ public final class EncodedItem implements Item.Form {
         return ItemCodec.readAttributes(reader());
     }
 
+    @Override
+    public boolean isEmpty() {
+        return reader().readVarint() == 0;
+    }
+
     public void visit(Visitor visitor) {
         ItemCodec.visitItem(reader(), visitor);
     }

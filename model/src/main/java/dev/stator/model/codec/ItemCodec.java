@@ -6,6 +6,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
 import dev.stator.model.Item;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,17 @@ public final class ItemCodec {
 
     public static Item readItem(BinaryReader reader) {
         return readAttributes(reader).toItem();
+    }
+
+    /**
+     * Like {@link #readItem}, but keeps a copy of the bytes until somebody asks for the attributes.
+     * An item of many small values takes fifty times its size once it is decoded.
+     */
+    public static Item readEncoded(BinaryReader reader) {
+        int from = reader.skip(0);
+        skipItem(reader);
+        byte[] bytes = Arrays.copyOfRange(reader.unsafeArray(), from, reader.skip(0));
+        return new Item(new EncodedItem(bytes, 0, bytes.length));
     }
 
     static AttributesBuilder readAttributes(BinaryReader reader) {

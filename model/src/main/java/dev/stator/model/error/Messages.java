@@ -212,4 +212,9 @@ public final class Messages {
                 + ("Input collection " + base64Members)
                 + "of type BS contains duplicates.";
     }
+
+    /** Returns the refusal of a batch whose tables together have too many items. */
+    public static String tooManyItems(String operation) {
+        return "Too many items requested for the " + operation + " call";
+    }
 }

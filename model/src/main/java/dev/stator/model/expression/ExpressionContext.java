@@ -28,11 +28,18 @@ public final class ExpressionContext {
     /** All placeholders of a request together with their names, and with their values. */
     private static final int MAX_MAP_BYTES = 2 * 1024 * 1024;
 
+    /**
+     * What placeholders may add by being used again. Each use is a copy in the message to the
+     * partition, and an expression has room for a thousand uses. The limit is Stator's own.
+     */
+    private static final int MAX_REPEATED_BYTES = 2 * 1024 * 1024;
+
     private final Map<String, String> names;
     private final Map<String, AttributeValue> values;
     private final Set<String> unusedNames;
     private final Set<String> unusedValues;
     private boolean tellsSizes;
+    private long repeatedBytes;
 
     private ExpressionContext(Map<String, String> names, Map<String, AttributeValue> values) {
         this.names = names;
@@ -147,8 +154,8 @@ public final class ExpressionContext {
     /** The attribute name behind {@code #placeholder}, or null if it is not defined. */
     @Nullable String name(String placeholder) {
         String name = names.get(placeholder);
-        if (name != null) {
-            unusedNames.remove(placeholder);
+        if (name != null && !unusedNames.remove(placeholder)) {
+            countRepeated(Utf8.length(name));
         }
         return name;
     }
@@ -156,10 +163,18 @@ public final class ExpressionContext {
     /** The value behind {@code :placeholder}, or null if it is not defined. */
     @Nullable AttributeValue value(String placeholder) {
         AttributeValue value = values.get(placeholder);
-        if (value != null) {
-            unusedValues.remove(placeholder);
+        if (value != null && !unusedValues.remove(placeholder)) {
+            countRepeated(ItemSize.of(value));
         }
         return value;
+    }
+
+    private void countRepeated(int bytes) {
+        repeatedBytes += bytes;
+        if (repeatedBytes > MAX_REPEATED_BYTES) {
+            throw ApiException.validation(
+                    "The repeated uses of placeholders in the expressions exceed 2 MB");
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.stator.model.expression;
 
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
+import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.expression.DocumentPath.Element;
@@ -37,6 +38,9 @@ final class UpdateEvaluator {
     /** What happens inside of lists and maps, by top-level attribute. */
     private final SequencedMap<String, DocumentEdit> nested = new LinkedHashMap<>();
 
+    /** The elements of the lists that earlier actions have set. Each takes a byte of the item. */
+    private int setElements;
+
     UpdateEvaluator(UpdateExpression update, Item image) {
         this.update = update;
         this.image = image;
@@ -51,6 +55,7 @@ final class UpdateEvaluator {
                 requireNesting(action.path(), value);
             }
             write(action.path(), value);
+            setElements += value instanceof AttributeValue.L(var list) ? list.size() : 0;
         }
         for (RemoveAction action : update.removes()) {
             requireParent(action.path());
@@ -166,6 +171,9 @@ final class UpdateEvaluator {
         if (!(first instanceof AttributeValue.L(var head)
                 && second instanceof AttributeValue.L(var tail))) {
             throw wrongType();
+        }
+        if (setElements + head.size() + tail.size() > ItemSize.MAX_ITEM_BYTES) {
+            throw ApiException.validation(Messages.UPDATED_ITEM_TOO_LARGE);
         }
         List<AttributeValue> elements = new ArrayList<>(head.size() + tail.size());
         elements.addAll(head);

@@ -117,7 +117,8 @@ final class ApiFrontDoor {
                     BodyDecompression.decode(
                             request.headers().get(HttpHeaderNames.CONTENT_ENCODING),
                             sent,
-                            bodyBytesMax);
+                            bodyBytesMax,
+                            exchange.reservation().forParsing(sent.length()));
             ApiCall call = call(exchange, request, target, new Bodies(sent, body));
             if (target.isRoot()) {
                 handler.handle(call);

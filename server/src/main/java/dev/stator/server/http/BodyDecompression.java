@@ -2,9 +2,11 @@ package dev.stator.server.http;
 
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.server.json.ParseMemory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Undoes the Content-Encoding of request bodies. */
 final class BodyDecompression {
+    private static final int FIRST_BYTES = 8 << 10;
+
     private BodyDecompression() {}
 
     /** The body was larger than is allowed once it was decompressed. */
@@ -26,9 +30,9 @@ final class BodyDecompression {
     /**
      * The bytes of a body; the given ones if it is not compressed.
      *
-     * @throws ApiException if the body is not what the encoding says
+     * @throws ApiException if the body is not what the encoding says, or there is no memory for it
      */
-    static Body decode(@Nullable String encoding, Body body, int maxBytes)
+    static Body decode(@Nullable String encoding, Body body, int maxBytes, ParseMemory memory)
             throws TooLargeException {
         if (encoding == null) {
             return body;
@@ -37,8 +41,8 @@ final class BodyDecompression {
                 new ByteArrayInputStream(body.bytes(), body.offset(), body.length());
         try {
             return switch (encoding.trim().toLowerCase(Locale.ROOT)) {
-                case "gzip" -> readAll(new GZIPInputStream(compressed), maxBytes);
-                case "deflate" -> readAll(new InflaterInputStream(compressed), maxBytes);
+                case "gzip" -> readAll(new GZIPInputStream(compressed), maxBytes, memory);
+                case "deflate" -> readAll(new InflaterInputStream(compressed), maxBytes, memory);
                 case "", "identity" -> body;
                 default -> throw new IOException("an encoding that is not known: " + encoding);
             };
@@ -49,13 +53,22 @@ final class BodyDecompression {
         }
     }
 
-    private static Body readAll(InputStream in, int maxBytes)
+    private static Body readAll(InputStream in, int maxBytes, ParseMemory memory)
             throws IOException, TooLargeException {
-        byte[] bytes = in.readNBytes(maxBytes);
-        if (bytes.length == maxBytes && in.read() >= 0) {
-            throw new TooLargeException();
+        try (in) {
+            byte[] bytes = new byte[0];
+            int length = 0;
+            while (length == bytes.length && length < maxBytes) {
+                int capacity = Math.min(Math.max(2 * length, FIRST_BYTES), maxBytes);
+                memory.take(capacity - length);
+                bytes = Arrays.copyOf(bytes, capacity);
+                length += in.readNBytes(bytes, length, capacity - length);
+            }
+            if (length == maxBytes && in.read() >= 0) {
+                throw new TooLargeException();
+            }
+            return new Body(bytes, 0, length);
         }
-        return new Body(bytes, 0, bytes.length);
     }
 
     /** Bytes of a body, in an array that is not to be changed or kept. */

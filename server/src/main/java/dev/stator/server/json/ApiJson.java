@@ -3,17 +3,19 @@ package dev.stator.server.json;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
+import dev.stator.interchange.json.JsonParsers;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
 import java.io.OutputStream;
 import java.util.function.BiConsumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.core.util.JsonRecyclerPools;
@@ -21,26 +23,33 @@ import tools.jackson.core.util.JsonRecyclerPools;
 /**
  * Reads requests from JSON and writes responses as JSON. Safe for use by any thread.
  *
- * <p>Bounds: nesting of {@value #NESTING_MAX} levels; the length of the text is for the caller to
- * bound.
+ * <p>Bounds: nesting of {@value #NESTING_MAX} levels, the lengths of names and strings, and the
+ * sizes that {@link SizeLimit} counts. The length of the text is for the caller to bound.
  */
 public final class ApiJson {
     /** Far beyond what an item may have, so that items too deep get the message they deserve. */
     private static final int NESTING_MAX = 1000;
 
-    /** Names of attributes may have 64 KB; what is longer is refused by the operations. */
-    private static final int NAME_LENGTH_MAX = 16 * 1024 * 1024;
+    /** Names of attributes may have 64 KB; the operations word the refusal up to this length. */
+    private static final int NAME_LENGTH_MAX = 1024 * 1024;
 
     private final OperationCodecs codecs = new OperationCodecs();
+
+    private final JsonParsers parsers =
+            new JsonParsers(() ->
+                    JsonFactory.builder()
+                            .recyclerPool(JsonRecyclerPools.threadLocalPool())
+                            .streamReadConstraints(
+                                    StreamReadConstraints.builder()
+                                            .maxNestingDepth(NESTING_MAX)
+                                            .maxNameLength(NAME_LENGTH_MAX)
+                                            .maxStringLength(SizeLimit.STRING_LENGTH_MAX)
+                                            .build())
+                            .build());
 
     private final JsonFactory factory =
             JsonFactory.builder()
                     .recyclerPool(JsonRecyclerPools.threadLocalPool())
-                    .streamReadConstraints(
-                            StreamReadConstraints.builder()
-                                    .maxNestingDepth(NESTING_MAX)
-                                    .maxNameLength(NAME_LENGTH_MAX)
-                                    .build())
                     .disable(JsonWriteFeature.ESCAPE_FORWARD_SLASHES)
                     .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
                     .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
@@ -61,6 +70,11 @@ public final class ApiJson {
             Operation operation, byte[] body, int offset, int length, ParseMemory memory) {
         try (JsonParser parser = parser(body, offset, length)) {
             return codecs.read(operation, new RequestReader(parser, body, offset, length, memory));
+        } catch (StreamConstraintsException beyond) {
+            // Only its message tells which of the parser's limits was passed.
+            throw beyond.getOriginalMessage().startsWith("Name length")
+                    ? ApiException.validation(Messages.NAME_TOO_LONG)
+                    : RequestReader.malformed();
         } catch (JacksonException notJson) {
             throw RequestReader.malformed();
         } catch (ApiException refused) {
@@ -87,7 +101,7 @@ public final class ApiJson {
     }
 
     private JsonParser parser(byte[] body, int offset, int length) {
-        return factory.createParser(ObjectReadContext.empty(), body, offset, length);
+        return parsers.of(body, offset, length);
     }
 
     /** Writes the body of a response; nothing for a response that has none. */

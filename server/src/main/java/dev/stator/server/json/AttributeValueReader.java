@@ -2,10 +2,12 @@ package dev.stator.server.json;
 
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.error.Messages;
 import dev.stator.model.validation.ValueRules;
 import dev.stator.server.json.RequestReader.Position;
+import dev.stator.server.json.SizeLimit.Part;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads attribute values. What is no attribute value, though of the right JSON types, is noted in
  * {@link ValueErrors} and replaced by a null value: the request is refused, but not before it has
- * been read to its end.
+ * been read to its end. Only the {@link SizeLimit} refuses it at once.
  */
 final class AttributeValueReader {
     private final RequestReader in;
@@ -53,17 +55,19 @@ final class AttributeValueReader {
     }
 
     private Item attributes() {
+        in.size().begin(Part.ITEM);
         AttributesBuilder attributes = new AttributesBuilder();
         String name;
         while ((name = in.nextKey()) != null) {
             put(name, 1, attributes);
         }
-        return attributes.toItem();
+        return in.size().end(attributes.toItem());
     }
 
     /** Puts the value that follows; a null is told of with the name it stands for. */
     private void put(String name, int level, AttributesBuilder attributes) {
         errors.checkName(name);
+        in.size().count(name.length());
         if (in.isNull()) {
             errors.addUntyped(Messages.NULL_VALUE + ": " + name + " is null");
         } else if (!attributes.put(name, value(Position.VALUE, level)) && level == 1) {
@@ -73,30 +77,35 @@ final class AttributeValueReader {
 
     /** A value as a member of a structure. */
     AttributeValue member() {
-        return value(Position.MEMBER, 1);
+        in.size().begin(Part.VALUES);
+        return in.size().end(value(Position.MEMBER, 1));
     }
 
     /** The values of ExpressionAttributeValues. */
     SequencedMap<String, AttributeValue> expressionValues() {
         in.beginMap();
+        in.size().begin(Part.EXPRESSION_VALUES);
         SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
         String name;
         while ((name = in.nextKey()) != null) {
+            in.size().count(name.length());
             errors.inValueOf(name);
             RequestReader.putOnce(values, name, value(Position.VALUE, 1));
         }
         errors.inValueOf(null);
-        return values;
+        return in.size().end(values);
     }
 
     /** The parameters of a statement, which may be a level deeper than an item can hold. */
     List<AttributeValue> parameters() {
-        return elements(0);
+        in.size().begin(Part.VALUES);
+        return in.size().end(elements(0));
     }
 
     /** The values of an AttributeValueList. */
     List<AttributeValue> list() {
-        return elements(1);
+        in.size().begin(Part.VALUES);
+        return in.size().end(elements(1));
     }
 
     private AttributeValue value(Position position, int level) {
@@ -107,6 +116,8 @@ final class AttributeValueReader {
         in.beginValue(position);
         if (level > ValueRules.MAX_LEVELS) {
             errors.add(Messages.NESTED_TOO_DEEP);
+            in.skip();
+            return AttributeValue.Null.INSTANCE;
         }
         AttributeValue value = AttributeValue.Null.INSTANCE;
         String typeSeen = null;
@@ -117,9 +128,9 @@ final class AttributeValueReader {
                 continue;
             }
             switch (type) {
-                case "S" -> value = new AttributeValue.S(in.string());
+                case "S" -> value = new AttributeValue.S(string());
                 case "N" -> value = number();
-                case "B" -> value = new AttributeValue.B(in.blob());
+                case "B" -> value = new AttributeValue.B(blob());
                 case "BOOL" -> value = new AttributeValue.Bool(in.bool());
                 case "NULL" -> value = nullValue();
                 case "SS" -> value = sets.strings();
@@ -144,7 +155,20 @@ final class AttributeValueReader {
         return value;
     }
 
+    private String string() {
+        String text = in.string();
+        in.size().count(text.length());
+        return text;
+    }
+
+    private Bytes blob() {
+        Bytes bytes = in.blob();
+        in.size().count(bytes.size());
+        return bytes;
+    }
+
     private AttributeValue number() {
+        in.size().count(1);
         String written = in.string();
         if (numerals != null) {
             numerals.append(written).append(' ');
@@ -163,6 +187,7 @@ final class AttributeValueReader {
         in.beginList();
         List<AttributeValue> elements = new ArrayList<>();
         while (in.nextElement()) {
+            in.size().count(1);
             elements.add(value(Position.VALUE, level));
         }
         return elements;

@@ -8,6 +8,7 @@ import dev.stator.core.operations.api.ReadProjection;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
 import dev.stator.server.json.RequestReader.Position;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -54,14 +55,20 @@ final class BatchGetItemCodec {
             RequestReader in, Violations violations) {
         SequencedMap<String, KeysAndAttributes> requestItems = new LinkedHashMap<>();
         in.beginMap();
+        int count = 0;
         String tableName;
         while ((tableName = in.nextKey()) != null) {
             TableNames.checkKey(tableName, violations);
+            if (count > KEYS_MAX) {
+                violations.throwIfAny();
+                throw ApiException.validation(Messages.tooManyItems("BatchGetItem"));
+            }
             if (in.isNull()) {
                 in.valueErrors().addUntyped(KEYS + "is required: " + tableName + " has empty list");
             } else {
-                RequestReader.putOnce(
-                        requestItems, tableName, keysAndAttributes(in, tableName, violations));
+                KeysAndAttributes asked = keysAndAttributes(in, tableName, violations);
+                RequestReader.putOnce(requestItems, tableName, asked);
+                count += Math.max(asked.keys().size(), 1);
             }
         }
         if (requestItems.isEmpty() && in.valueErrors().isEmpty()) {
@@ -82,7 +89,7 @@ final class BatchGetItemCodec {
         String member;
         while ((member = in.nextMember()) != null) {
             switch (member) {
-                case "Keys" -> keys = keys(in, tableName, numerals);
+                case "Keys" -> keys = keys(in, tableName, numerals, violations);
                 case "AttributesToGet" -> attributesToGet = LegacyReader.attributesToGet(in);
                 case "ProjectionExpression" -> projection = in.string();
                 case "ExpressionAttributeNames" -> names = LegacyReader.names(in);
@@ -101,11 +108,12 @@ final class BatchGetItemCodec {
                 new ExpressionAttributes(Optional.ofNullable(names), Optional.empty()));
     }
 
-    private static List<Item> keys(RequestReader in, String tableName, List<String> numerals) {
+    private static List<Item> keys(
+            RequestReader in, String tableName, List<String> numerals, Violations violations) {
         List<Item> keys = new ArrayList<>();
         numerals.clear();
         in.beginList();
-        while (in.nextElement()) {
+        while (keys.size() <= KEYS_MAX && in.nextElement()) {
             if (in.isNull()) {
                 in.valueErrors()
                         .addUntyped(
@@ -120,6 +128,9 @@ final class BatchGetItemCodec {
             StringBuilder written = new StringBuilder();
             keys.add(in.values().keyInList(written));
             numerals.add(written.toString());
+        }
+        if (keys.size() > KEYS_MAX) {
+            checkKeys(keys, tableName, violations);
         }
         return keys;
     }

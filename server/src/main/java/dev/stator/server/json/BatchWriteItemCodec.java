@@ -59,14 +59,20 @@ final class BatchWriteItemCodec {
             RequestReader in, Violations violations) {
         SequencedMap<String, List<WriteRequest>> requestItems = new LinkedHashMap<>();
         in.beginMap();
+        int count = 0;
         String tableName;
         while ((tableName = in.nextKey()) != null) {
             TableNames.checkKey(tableName, violations);
+            if (count > REQUESTS_MAX) {
+                violations.throwIfAny();
+                throw ApiException.validation(Messages.tooManyItems("BatchWriteItem"));
+            }
             if (in.isNull()) {
                 in.valueErrors().addUntyped(NO_REQUEST + ": " + tableName);
             } else {
-                RequestReader.putOnce(
-                        requestItems, tableName, writeRequests(in, tableName, violations));
+                List<WriteRequest> requests = writeRequests(in, tableName, violations);
+                RequestReader.putOnce(requestItems, tableName, requests);
+                count += Math.max(requests.size(), 1);
             }
         }
         if (requestItems.isEmpty() && in.valueErrors().isEmpty()) {
@@ -79,7 +85,7 @@ final class BatchWriteItemCodec {
             RequestReader in, String tableName, Violations violations) {
         List<WriteRequest> requests = new ArrayList<>();
         in.beginNestedList();
-        while (in.nextElement()) {
+        while (requests.size() <= REQUESTS_MAX && in.nextElement()) {
             String number = ".member." + (requests.size() + 1) + ".member";
             requests.add(writeRequest(in, "requestItems." + tableName + number, violations));
         }

@@ -1,5 +1,6 @@
 package dev.stator.server.json;
 
+import dev.stator.model.error.ApiException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class MembersSeen {
     private static final int USUAL_COUNT = 16;
 
+    /** No structure of the API has 30. The time to go through them grows with their square. */
+    private static final int COUNT_MAX = 200;
+
     private @Nullable String[] names = new String[USUAL_COUNT];
     private int count;
 
@@ -21,6 +25,10 @@ final class MembersSeen {
     /** Adds a member; false if its structure has it already. */
     boolean add(String member) {
         for (int i = count - 1; names[i] != null; i--) {
+            if (count - i == COUNT_MAX) {
+                throw ApiException.validation(
+                        "A structure of the request has more than " + COUNT_MAX + " members");
+            }
             if (member.equals(names[i])) {
                 return false;
             }

@@ -1,6 +1,7 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.PolicyDocument;
+import dev.stator.interchange.json.JsonParsers;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import java.io.StringWriter;
@@ -19,7 +20,6 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
@@ -54,6 +54,7 @@ final class PolicyReader {
                     "dynamodb:getsharditerator",
                     "dynamodb:liststreams");
     private static final JsonFactory JSON = JsonFactory.builder().build();
+    private static final JsonParsers PARSERS = new JsonParsers(JsonFactory::new);
 
     private final JsonParser in;
     private final List<Map<String, String>> statements = new ArrayList<>();
@@ -72,7 +73,7 @@ final class PolicyReader {
         if (text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
             throw invalid("Maximum policy size of " + BYTES_MAX + " bytes exceeded");
         }
-        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
+        try (JsonParser parser = PARSERS.of(text)) {
             return new PolicyReader(parser).document();
         } catch (JacksonException notJson) {
             throw notPolicy("This policy contains invalid Json");

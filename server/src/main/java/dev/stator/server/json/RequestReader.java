@@ -10,6 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Reads the members of a request from the parser, and refuses members of the wrong JSON type with
@@ -53,6 +54,7 @@ final class RequestReader {
     private final int length;
     private final boolean isPlain;
     private final ValueErrors valueErrors = new ValueErrors();
+    private final SizeLimit size = new SizeLimit();
     private final AttributeValueReader values;
     private final MembersSeen membersSeen = new MembersSeen();
     private boolean requiresPadding;
@@ -97,6 +99,10 @@ final class RequestReader {
     /** For values that are attribute values, items among them. */
     AttributeValueReader values() {
         return values;
+    }
+
+    SizeLimit size() {
+        return size;
     }
 
     ValueErrors valueErrors() {
@@ -236,11 +242,18 @@ final class RequestReader {
         if (isPlain && length >= LONG_BODY) {
             int from = offset + (int) parser.currentTokenLocation().getByteOffset() + 1;
             int end = JsonEscapes.endOfString(body, from, offset + length);
+            if (end - from > SizeLimit.STRING_LENGTH_MAX) {
+                throw size.exceeded();
+            }
             if (end >= 0) {
                 return new String(body, from, end - from, StandardCharsets.ISO_8859_1);
             }
         }
-        return parser.getString();
+        try {
+            return parser.getString();
+        } catch (StreamConstraintsException tooLong) {
+            throw size.exceeded();
+        }
     }
 
     /** A truth value; the service takes a few words for one, in any case. */
@@ -249,7 +262,7 @@ final class RequestReader {
         return switch (token) {
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
-            case VALUE_STRING -> boolWord(parser.getString());
+            case VALUE_STRING -> boolWord(text());
             default -> throw notConvertible(token, "Boolean");
         };
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -30,7 +31,10 @@ final class SetReader {
 
     AttributeValue strings() {
         List<String> sent =
-                members("An string set may not have a null string as a member", in::string);
+                members(
+                        "An string set may not have a null string as a member",
+                        in::string,
+                        String::length);
         if (sent.isEmpty()) {
             errors.add(Messages.EMPTY_STRING_SET);
         }
@@ -47,7 +51,10 @@ final class SetReader {
 
     AttributeValue numbers() {
         List<DecimalNumber> sent =
-                members("Numeric sets may not contain null", () -> errors.number(in.string()));
+                members(
+                        "Numeric sets may not contain null",
+                        () -> errors.number(in.string()),
+                        _ -> 1);
         if (sent.isEmpty()) {
             errors.add(Messages.EMPTY_NUMBER_SET);
         }
@@ -59,7 +66,8 @@ final class SetReader {
     }
 
     AttributeValue binaries() {
-        List<Bytes> sent = members("Binary sets may not contain null or empty values", in::blob);
+        List<Bytes> sent =
+                members("Binary sets may not contain null or empty values", in::blob, Bytes::size);
         if (sent.isEmpty()) {
             errors.add(Messages.EMPTY_BINARY_SET);
         }
@@ -75,14 +83,20 @@ final class SetReader {
         return new AttributeValue.BinarySet(members);
     }
 
-    private <T> List<T> members(String nullMember, Supplier<T> read) {
+    private <T> List<T> members(String nullMember, Supplier<T> read, ToIntFunction<T> bytesMin) {
         in.beginList();
         List<T> members = new ArrayList<>();
+        boolean hasEmpty = false;
         while (in.nextElement()) {
             if (in.isNull()) {
                 errors.addUntyped(Messages.INVALID_PARAMETERS + nullMember);
             } else {
-                members.add(read.get());
+                T member = read.get();
+                int bytes = bytesMin.applyAsInt(member);
+                // A set may have one empty member. Further ones count, or they would have no limit.
+                in.size().count(bytes == 0 && hasEmpty ? 1 : bytes);
+                hasEmpty |= bytes == 0;
+                members.add(member);
             }
         }
         return members;

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the statements of a batch or transaction. */
 final class StatementListReader {
+    /** More than any list may have, and than the refusal of a list shows. */
+    private static final int READ_MAX = 128;
+
     private final String name;
     private final int max;
     private final Function<StatementReader, String> shown;
@@ -39,6 +42,11 @@ final class StatementListReader {
                 }
             }
             read.add(statement);
+            if (read.size() == READ_MAX) {
+                Violations violations = new Violations();
+                violations.checkCount(read, shown, name, max);
+                violations.throwIfAny();
+            }
         }
         statements = read;
     }

@@ -47,7 +47,7 @@ final class TransactGetItemsCodec {
     private static List<TransactGetItem> items(RequestReader in, Violations violations) {
         List<TransactGetItem> items = new ArrayList<>();
         in.beginList();
-        while (in.nextElement()) {
+        while (items.size() <= TransactWriteItemsCodec.ITEMS_MAX && in.nextElement()) {
             items.add(item(in, TransactWriteItemsCodec.path(items.size() + 1), violations));
         }
         TransactWriteItemsCodec.checkCount(items, violations);

@@ -16,7 +16,7 @@ import tools.jackson.core.JsonGenerator;
 final class TransactWriteItemsCodec {
     static final String ITEMS = "transactItems";
 
-    private static final int ITEMS_MAX = 100;
+    static final int ITEMS_MAX = 100;
     private static final StringMember TOKEN = new StringMember("clientRequestToken", 1, 36, false);
 
     private TransactWriteItemsCodec() {}
@@ -59,7 +59,7 @@ final class TransactWriteItemsCodec {
     private static List<TransactWriteItem> items(RequestReader in, Violations violations) {
         List<TransactWriteItem> items = new ArrayList<>();
         in.beginList();
-        while (in.nextElement()) {
+        while (items.size() <= ITEMS_MAX && in.nextElement()) {
             items.add(item(in, path(items.size() + 1), violations));
         }
         checkCount(items, violations);

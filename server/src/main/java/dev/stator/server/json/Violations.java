@@ -64,12 +64,13 @@ final class Violations {
         }
     }
 
-    /** The same where the service does not show the value. */
+    /** The same where the service does not show the value. Too many end the reading at once. */
     void checkCountUnquoted(int count, String path, int max) {
         if (count == 0) {
             addUnquoted(path, NOT_EMPTY);
         } else if (count > max) {
             addUnquoted(path, NOT_LONGER + max);
+            throwIfAny();
         }
     }
 
@@ -89,7 +90,9 @@ final class Violations {
         if (texts == null) {
             texts = new ArrayList<>();
         }
-        texts.add(text);
+        if (texts.size() < reportedMax) {
+            texts.add(text);
+        }
     }
 
     /** Those of a nested member take their place here. */
@@ -101,7 +104,7 @@ final class Violations {
 
     void throwIfAny() {
         if (texts != null) {
-            throw refusal(texts.subList(0, Math.min(texts.size(), reportedMax)));
+            throw refusal(texts);
         }
     }
 

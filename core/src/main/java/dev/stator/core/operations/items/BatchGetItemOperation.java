@@ -104,7 +104,7 @@ public final class BatchGetItemOperation {
             keys += asked.keys().size();
         }
         if (keys > MAX_KEYS) {
-            throw ApiException.validation("Too many items requested for the BatchGetItem call");
+            throw ApiException.validation(Messages.tooManyItems("BatchGetItem"));
         }
         for (OfTable ofTable : tables) {
             if (ofTable.asked.repeatsKeys()) {

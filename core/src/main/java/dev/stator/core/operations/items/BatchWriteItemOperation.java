@@ -129,7 +129,7 @@ public final class BatchWriteItemOperation {
             count += entry.getValue().size();
         }
         if (count > MAX_WRITES) {
-            throw ApiException.validation("Too many items requested for the BatchWriteItem call");
+            throw ApiException.validation(Messages.tooManyItems("BatchWriteItem"));
         }
         for (OfTable ofTable : tables) {
             for (WriteRequest asked : ofTable.asked) {

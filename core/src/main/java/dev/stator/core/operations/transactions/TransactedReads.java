@@ -95,7 +95,7 @@ public final class TransactedReads {
         for (int i = 0; i < got.size(); i++) {
             ReadOutcome.Got read = got.get(i);
             // An item of which a projection leaves nothing is told like one that is not there.
-            items.add(read.item().filter(item -> !item.attributes().isEmpty()));
+            items.add(read.item().filter(item -> !item.isEmpty()));
             bytes += read.sizeBytes();
             consumed.add(
                     CapacityReport.ofTransactedRead(reads.get(i).reference(), read.sizeBytes()));
