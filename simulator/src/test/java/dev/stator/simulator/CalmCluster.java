@@ -2,7 +2,7 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.StreamPeriods;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.operations.api.ApiRequest;
@@ -64,7 +64,7 @@ abstract class CalmCluster {
                     Limits.DEFAULT,
                     false,
                     false,
-                    AutoAdmin.StreamPeriods.DEFAULT.shardMillis(),
+                    StreamPeriods.DEFAULT.shardMillis(),
                     FeatureLevel.HIGHEST,
                     SplitLimits.DEFAULT);
 

@@ -14,13 +14,10 @@ import java.util.function.Consumer;
 
 /** Adds a node to the cluster, or notes what has become of one that belongs to it. */
 final class AddNodeTask extends NodesTask {
-    /** As many nodes as a cluster may have. */
-    static final int NODES_MAX = 300;
-
     private final ClusterNode added;
 
-    AddNodeTask(Tenure tenure, AddNode request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    AddNodeTask(AdminContext context, AddNode request, Consumer<AdminResponse> reply) {
+        super(context, reply);
         this.added = request.node();
     }
 
@@ -55,8 +52,10 @@ final class AddNodeTask extends NodesTask {
                                             added.zone())));
         } else if (known.isPresent()) {
             change(before, known.get());
-        } else if (before.nodes().size() >= NODES_MAX) {
-            fail(new ApiError.Validation("The cluster has " + NODES_MAX + " nodes, the most"));
+        } else if (before.nodes().size() >= ClusterRecords.NODES_MAX) {
+            fail(
+                    new ApiError.Validation(
+                            "The cluster has " + ClusterRecords.NODES_MAX + " nodes, the most"));
         } else {
             write(
                     before,
@@ -71,7 +70,7 @@ final class AddNodeTask extends NodesTask {
         return !namesake.roles().hostReplicas()
                 && namesake.zone().equals(added.zone())
                 && namesake.roles().equals(added.roles())
-                && tenure().feed().isAway(namesake.node());
+                && context().failures().isAway(namesake.node());
     }
 
     private void change(NodeList before, ClusterNode known) {

@@ -4,7 +4,9 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.core.wire.StreamName;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
+import dev.stator.model.table.TableStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -137,6 +139,16 @@ final class AdminErrors {
         }
         return new ApiError.PolicyNotFound(
                 "Resource-based policy not found for the provided ResourceArn: " + words);
+    }
+
+    /** Throws an {@link ApiException} if the table is being created or deleted. */
+    static void checkEstablished(TableRecord record) {
+        if (record.status() == TableStatus.CREATING) {
+            throw new ApiException(beingCreated(record.table().name()));
+        }
+        if (record.status() == TableStatus.DELETING) {
+            throw new ApiException(beingDeleted(record.table().name()));
+        }
     }
 
     static ApiError beingCreated(String tableName) {

@@ -8,22 +8,22 @@ import dev.stator.model.table.TableId;
  * told before.
  */
 final class Announcement {
-    private final Tenure tenure;
+    private final AdminContext context;
     private final TableId table;
     private boolean told;
     private long toldNanos;
 
     /** The change has just been told. */
-    Announcement(Tenure tenure, TableId table) {
-        this.tenure = tenure;
+    Announcement(AdminContext context, TableId table) {
+        this.context = context;
         this.table = table;
     }
 
     boolean isKnown() {
-        if (!told && tenure.feed().isTold(table)) {
+        if (!told && context.feed().isTold(table)) {
             told = true;
-            toldNanos = tenure.nowNanos();
+            toldNanos = context.nowNanos();
         }
-        return told && tenure.nowNanos() - toldNanos >= tenure.routerCacheNanos();
+        return told && context.nowNanos() - toldNanos >= context.periods().routerCacheNanos();
     }
 }

@@ -1,9 +1,9 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -12,31 +12,39 @@ import java.util.function.Consumer;
  * A change that a client asked for: decided when its turn comes, on the tables as they are then,
  * and again where they turn out to be others than this auto-admin thought.
  */
-abstract class ClientTask implements TableRecords.Task {
+abstract class ClientTask implements TaskQueue.Task {
     /**
      * How long a change waits for its turn. Far enough below the deadline of a router for the
      * change to be written before that, or for the client to learn that nothing was done.
      */
     static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final Consumer<AdminResponse> reply;
     private final long arrivedNanos;
     private boolean writing;
     private boolean answered;
 
-    ClientTask(Tenure tenure, Consumer<AdminResponse> reply) {
-        this.tenure = tenure;
+    ClientTask(AdminContext context, Consumer<AdminResponse> reply) {
+        this.context = context;
         this.reply = reply;
-        this.arrivedNanos = tenure.nowNanos();
+        this.arrivedNanos = context.nowNanos();
     }
 
-    Tenure tenure() {
-        return tenure;
+    AdminContext context() {
+        return context;
     }
 
-    TableRecords records() {
-        return tenure.records();
+    long arrivedNanos() {
+        return arrivedNanos;
+    }
+
+    ClusterRecords records() {
+        return context.records();
+    }
+
+    TableRecords tables() {
+        return context.tables();
     }
 
     /**
@@ -46,16 +54,18 @@ abstract class ClientTask implements TableRecords.Task {
      */
     boolean beginWriting() {
         if (answered) {
-            records().finished();
+            context.tasks().finished();
             return false;
         }
         writing = true;
         return true;
     }
 
-    /** Whether the change is to be completed after it is written, and the answer waits for that. */
-    boolean takesEffectLater() {
-        return true;
+    /**
+     * Sends the answer to a committed change. A subclass may hold it until the change is in effect.
+     */
+    void answerWhenInEffect(TableId table, Runnable answer) {
+        answer.run();
     }
 
     void fail(ApiError error) {
@@ -75,7 +85,7 @@ abstract class ClientTask implements TableRecords.Task {
 
     void end(AdminResponse response) {
         answer(response);
-        records().finished();
+        context.tasks().finished();
     }
 
     private void answer(AdminResponse response) {
@@ -91,19 +101,15 @@ abstract class ClientTask implements TableRecords.Task {
     }
 
     void committed(Commit commit, TableRecord record, TableDescriptor answer) {
-        committed(commit, record, tenure.descriptions().of(answer));
+        committed(commit, record, context.descriptions().of(answer));
     }
 
     void committed(Commit commit, TableRecord record, AdminResponse answer) {
         switch (commit) {
             case DONE -> {
-                tenure.changed(record);
-                if (takesEffectLater()) {
-                    tenure.answerWhenDone(record.id(), arrivedNanos, () -> answer(answer));
-                } else {
-                    answer(answer);
-                }
-                records().finished();
+                context.changed(record);
+                answerWhenInEffect(record.id(), () -> answer(answer));
+                context.tasks().finished();
             }
             case CONFLICT, REFUSED, UNKNOWN -> notCommitted(commit);
         }
@@ -114,7 +120,7 @@ abstract class ClientTask implements TableRecords.Task {
         switch (commit) {
             case CONFLICT -> {
                 writing = false;
-                tenure.reload(this::start);
+                context.reload(this::start);
             }
             case REFUSED -> end(new AdminResponse.NotLeader(Optional.empty()));
             case UNKNOWN -> end(new AdminResponse.Failed(AdminErrors.OUTCOME_UNKNOWN));
@@ -137,7 +143,7 @@ abstract class ClientTask implements TableRecords.Task {
 
     @Override
     public boolean turnAwayIfLate() {
-        boolean isLate = !writing && tenure.nowNanos() - arrivedNanos >= TURN_NANOS_MAX;
+        boolean isLate = !writing && context.nowNanos() - arrivedNanos >= TURN_NANOS_MAX;
         if (isLate) {
             answer(new AdminResponse.Failed(AdminErrors.RATE_EXCEEDED));
         }

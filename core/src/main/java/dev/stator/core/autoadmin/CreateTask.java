@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
@@ -15,12 +14,16 @@ import java.util.function.Consumer;
  * Creates a table: takes identifiers for it and its groups, which are gone if it comes to nothing,
  * and then writes its record, with the first members of every group (API reference, CreateTable).
  */
-final class CreateTask extends ClientTask {
+final class CreateTask extends TableTask {
     private final TableDescriptor wanted;
     private final Optional<String> policy;
 
-    CreateTask(Tenure tenure, CreateTable request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    CreateTask(
+            AdminContext context,
+            TableWorks works,
+            CreateTable request,
+            Consumer<AdminResponse> reply) {
+        super(context, works, reply);
         this.wanted = request.table();
         this.policy = request.policy();
     }
@@ -32,13 +35,13 @@ final class CreateTask extends ClientTask {
             fail(refusal.get());
             return;
         }
-        TableLayout places = new TableLayout(tenure());
+        TableLayout places = new TableLayout(context());
         TableDescriptor placed = placed(places);
-        records().write(places.left(), commit -> counted(commit, placed));
+        records().allocate(places.left(), commit -> counted(commit, placed));
     }
 
     private Optional<ApiError> refusal() {
-        Optional<TableRecord> existing = records().find(wanted.accountId(), wanted.name());
+        Optional<TableRecord> existing = tables().find(wanted.accountId(), wanted.name());
         if (existing.isPresent()) {
             return Optional.of(
                     existing.get().status() == TableStatus.CREATING
@@ -48,12 +51,10 @@ final class CreateTask extends ClientTask {
         if (wanted.settings().stream() != null && records().level() < FeatureLevel.STREAMS) {
             return Optional.of(FeatureLevel.NO_STREAMS_YET);
         }
-        if (records().tablesOf(wanted.accountId()).size() >= AdminErrors.MAX_TABLES_PER_ACCOUNT) {
+        if (tables().tablesOf(wanted.accountId()).size() >= AdminErrors.MAX_TABLES_PER_ACCOUNT) {
             return Optional.of(AdminErrors.TOO_MANY_TABLES);
         }
-        return tenure().mayChangeOneMore()
-                ? Optional.empty()
-                : Optional.of(AdminErrors.TOO_MANY_CHANGING);
+        return mayChangeOneMore() ? Optional.empty() : Optional.of(AdminErrors.TOO_MANY_CHANGING);
     }
 
     private void counted(Commit commit, TableDescriptor placed) {
@@ -68,9 +69,9 @@ final class CreateTask extends ClientTask {
                 TableRecord.created(
                         placed,
                         policy.map(document ->
-                                        ResourcePolicy.first(document, tenure().wallMillis()))
+                                        ResourcePolicy.first(document, context().wallMillis()))
                                 .orElse(null));
-        records().create(record, created -> committed(created, record));
+        tables().create(record, created -> committed(created, record));
     }
 
     private TableDescriptor placed(TableLayout places) {
@@ -79,7 +80,7 @@ final class CreateTask extends ClientTask {
                         wanted.accountId(),
                         wanted.name(),
                         places.newTableId(),
-                        tenure().wallMillis());
+                        context().wallMillis());
         TableDescriptor table =
                 wanted.withIdentity(identity)
                         .withStatus(TableStatus.CREATING)

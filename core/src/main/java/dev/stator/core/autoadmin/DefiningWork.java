@@ -11,24 +11,24 @@ import java.util.Optional;
  * and {@link UpdateWork} makes it ACTIVE afterwards.
  */
 final class DefiningWork implements Work {
-    private final Tenure tenure;
+    private final AdminContext context;
     private final TableId table;
     private final TableDefinition definition;
     private final TableDefining defining;
     private boolean committing;
 
-    private DefiningWork(Tenure tenure, TableRecord record) {
-        this.tenure = tenure;
+    private DefiningWork(AdminContext context, TableRecord record) {
+        this.context = context;
         this.table = record.id();
         this.definition = record.definition();
-        this.defining = new TableDefining(tenure, record);
+        this.defining = new TableDefining(context, record);
     }
 
     /** The work for a table of which a partition may not know the present settings. */
-    static Optional<Work> of(Tenure tenure, TableRecord record) {
+    static Optional<Work> of(AdminContext context, TableRecord record) {
         return record.isDefined()
                 ? Optional.empty()
-                : Optional.of(new DefiningWork(tenure, record));
+                : Optional.of(new DefiningWork(context, record));
     }
 
     /** What else changes about the table meanwhile is no matter of its partitions. */
@@ -47,7 +47,7 @@ final class DefiningWork implements Work {
         defining.ask();
         if (!committing && defining.isKnown()) {
             committing = true;
-            tenure.change(table, this::noted, () -> committing = false);
+            context.change(table, this::noted, () -> committing = false);
         }
     }
 

@@ -9,17 +9,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Begins to delete a table that is not busy with anything else (API reference, DeleteTable). */
-final class DeleteTask extends ClientTask {
+final class DeleteTask extends TableTask {
     private final DeleteTable request;
 
-    DeleteTask(Tenure tenure, DeleteTable request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    DeleteTask(
+            AdminContext context,
+            TableWorks works,
+            DeleteTable request,
+            Consumer<AdminResponse> reply) {
+        super(context, works, reply);
         this.request = request;
     }
 
     @Override
     public void start() {
-        Optional<TableRecord> found = records().find(request.accountId(), request.tableName());
+        Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
         if (found.isEmpty()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
@@ -33,7 +37,7 @@ final class DeleteTask extends ClientTask {
         TableRecord after =
                 before.changed(before.table().withStatus(TableStatus.DELETING)).withStreamEnded();
         if (beginWriting()) {
-            records().replace(before, after, commit -> committed(commit, after));
+            tables().replace(before, after, commit -> committed(commit, after));
         }
     }
 
@@ -56,8 +60,6 @@ final class DeleteTask extends ClientTask {
         if (record.status() == TableStatus.UPDATING || changesKey) {
             return Optional.of(AdminErrors.beingUpdated(request.tableName()));
         }
-        return tenure().mayChangeOneMore()
-                ? Optional.empty()
-                : Optional.of(AdminErrors.TOO_MANY_CHANGING);
+        return mayChangeOneMore() ? Optional.empty() : Optional.of(AdminErrors.TOO_MANY_CHANGING);
     }
 }

@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
+import dev.stator.replication.Invariants;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -31,7 +32,7 @@ final class DeletionWork implements Work {
     /** How long a partition is waited for that has the nodes for a leader, and none. */
     static final long LEADERLESS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final TableId table;
     private ReplicaDropping dropping;
     private final Announcement announcement;
@@ -40,12 +41,17 @@ final class DeletionWork implements Work {
     private long endingSinceNanos;
     private Phase phase = Phase.TELLING;
 
-    DeletionWork(Tenure tenure, TableRecord record) {
-        this.tenure = tenure;
+    DeletionWork(AdminContext context, TableRecord record) {
+        Invariants.check(
+                record.status() == TableStatus.DELETING,
+                "the replicas of a table are dropped that was not deleted",
+                record.id(),
+                record.status());
+        this.context = context;
         this.table = record.id();
-        this.announcement = new Announcement(tenure, table);
-        this.defining = new TableDefining(tenure, record);
-        this.dropping = new ReplicaDropping(tenure, record.replicas());
+        this.announcement = new Announcement(context, table);
+        this.defining = new TableDefining(context, record);
+        this.dropping = new ReplicaDropping(context, record.replicas());
     }
 
     @Override
@@ -69,7 +75,7 @@ final class DeletionWork implements Work {
     public void advance() {
         if (phase == Phase.TELLING && announcement.isKnown()) {
             phase = Phase.ENDING;
-            endingSinceNanos = tenure.nowNanos();
+            endingSinceNanos = context.nowNanos();
         }
         if (phase == Phase.ENDING) {
             endStream();
@@ -80,26 +86,27 @@ final class DeletionWork implements Work {
         dropping.ask();
         if (dropping.isEnough()) {
             phase = Phase.REMOVING;
-            tenure.remove(table);
+            context.tasks().submit(new RemovalTask(context, table));
         }
     }
 
     private void endStream() {
-        Optional<TableRecord> record = tenure.records().find(table);
+        Optional<TableRecord> record = context.tables().find(table);
         if (record.filter(TableRecord::isStreamSettled).isPresent()) {
             phase = Phase.DROPPING;
             dropping =
-                    new ReplicaDropping(tenure, record.get().replicas()); // It may have been split.
+                    new ReplicaDropping(
+                            context, record.get().replicas()); // It may have been split.
             return;
         }
         defining.ask();
         if (defining.lacksNodes()) {
-            endingSinceNanos = tenure.nowNanos();
+            endingSinceNanos = context.nowNanos();
         }
-        boolean isLate = tenure.nowNanos() - endingSinceNanos >= LEADERLESS_NANOS;
+        boolean isLate = context.nowNanos() - endingSinceNanos >= LEADERLESS_NANOS;
         if (!committing && (defining.isKnown() || isLate)) {
             committing = true;
-            tenure.change(table, this::ended, () -> committing = false);
+            context.change(table, this::ended, () -> committing = false);
         }
     }
 

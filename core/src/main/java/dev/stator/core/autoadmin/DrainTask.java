@@ -27,10 +27,10 @@ final class DrainTask extends NodesTask {
     private final DrainNode request;
     private final long askedNanos;
 
-    DrainTask(Tenure tenure, DrainNode request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    DrainTask(AdminContext context, DrainNode request, Consumer<AdminResponse> reply) {
+        super(context, reply);
         this.request = request;
-        this.askedNanos = tenure.nowNanos();
+        this.askedNanos = context.nowNanos();
     }
 
     @Override
@@ -62,10 +62,10 @@ final class DrainTask extends NodesTask {
                                     node.name(), zones(staying), Placement.REPLICAS, node.zone()));
         } else if (isAway(node)
                 || hasSuccessor(node, staying.stream().filter(this::hasAnswered).toList())
-                || new Occupancy(tenure()).isVacant(node.node())) {
+                || new Occupancy(context()).isVacant(node.node())) {
             write(before, node);
         } else if (hasSuccessor(node, staying.stream().filter(other -> !isAway(other)).toList())) {
-            tenure().after(LOOK_AGAIN_NANOS, this::start); // It answers soon, or counts as away.
+            context().after(LOOK_AGAIN_NANOS, this::start); // It answers soon, or counts as away.
         } else {
             refuseForAbsent(node, staying.stream().filter(this::isAway).toList());
         }
@@ -96,11 +96,11 @@ final class DrainTask extends NodesTask {
 
     private boolean hasAnswered(ClusterNode node) {
         return !isAway(node)
-                && tenure().feed().hasAnsweredAfter(node.node(), askedNanos - ANSWER_AGE_NANOS_MAX);
+                && context().failures().hasAnsweredAfter(node.node(), askedNanos - ANSWER_AGE_NANOS_MAX);
     }
 
     private boolean isAway(ClusterNode node) {
-        return tenure().feed().isAway(node.node());
+        return context().failures().isAway(node.node());
     }
 
     private void write(NodeList before, ClusterNode node) {

@@ -27,10 +27,10 @@ import java.util.TreeMap;
 final class GroupReader {
     static final int LIMIT_MAX = 1_000;
 
-    private final Tenure tenure;
+    private final AdminContext context;
 
-    GroupReader(Tenure tenure) {
-        this.tenure = tenure;
+    GroupReader(AdminContext context) {
+        this.context = context;
     }
 
     AdminResponse list(ListGroups request) {
@@ -40,7 +40,7 @@ final class GroupReader {
         if (GroupId.SYSTEM.compareTo(after) > 0) {
             groups.put(GroupId.SYSTEM, report(GroupId.SYSTEM, "", List.of()));
         }
-        for (TableRecord record : tenure.records().all()) {
+        for (TableRecord record : context.tables().all()) {
             for (PartitionDescriptor partition : staying(record)) {
                 GroupId group = new GroupId(partition.groupId());
                 boolean isFull = groups.size() > limit;
@@ -76,20 +76,20 @@ final class GroupReader {
      * @param members as the table's record has them, where no leader has reported
      */
     private GroupReport report(GroupId group, String table, List<Member> members) {
-        Optional<GroupRoute> route = tenure.routes().find(group);
+        Optional<GroupRoute> route = context.routes().find(group);
         Map<NodeId, Long> missing =
-                tenure.progress()
+                context.progress()
                         .find(group)
                         .<Map<NodeId, Long>>map(GroupProgress::missingEntries)
                         .orElse(Map.of());
         return new GroupReport(
                 group.value(),
                 table,
-                route.map(known -> tenure.name(known.leader())).orElse(""),
+                route.map(known -> context.name(known.leader())).orElse(""),
                 route.map(GroupRoute::members).orElse(members).stream()
                         .map(member ->
                                 new MemberReport(
-                                        tenure.name(member.node()),
+                                        context.name(member.node()),
                                         member.role(),
                                         missing.getOrDefault(member.node(), 0L)))
                         .toList());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Brings the replicas of a table into being.
@@ -37,22 +38,27 @@ final class HostingWork implements Work {
         REST
     }
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final TableId table;
     private final ReplicaHosting hosting;
     private final TableDefining defining;
+    private final Consumer<Work> ended;
     private Phase phase;
     private boolean committing;
 
-    HostingWork(Tenure tenure, TableRecord record) {
-        this.tenure = tenure;
+    /**
+     * @param ended is told when no replica is missing and the record says so
+     */
+    HostingWork(AdminContext context, TableRecord record, Consumer<Work> ended) {
+        this.ended = ended;
+        this.context = context;
         this.table = record.id();
-        hosting = new ReplicaHosting(tenure);
+        hosting = new ReplicaHosting(context);
         hosting.addTable(record.table());
         for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
             hosting.addIndex(index.placement());
         }
-        defining = new TableDefining(tenure, record);
+        defining = new TableDefining(context, record);
         boolean creating = record.status() == TableStatus.CREATING;
         phase = creating ? Phase.HOSTING : Phase.REST;
         if (!creating) {
@@ -89,12 +95,12 @@ final class HostingWork implements Work {
         if (phase == Phase.DEFINING) {
             define();
         }
-        if (phase == Phase.TELLING && tenure.feed().isTold(table)) {
+        if (phase == Phase.TELLING && context.feed().isTold(table)) {
             phase = Phase.ACTING;
         }
         if (phase == Phase.ACTING && !committing) {
             committing = true;
-            tenure.change(table, this::activated, this::nowActive);
+            context.change(table, this::activated, this::nowActive);
         }
         if (phase == Phase.REST && !committing) {
             noteRest();
@@ -102,14 +108,14 @@ final class HostingWork implements Work {
     }
 
     private void define() {
-        Optional<TableRecord> record = tenure.records().find(table);
+        Optional<TableRecord> record = context.tables().find(table);
         boolean concerned = record.isPresent() && record.get().definition().concernsPartitions();
         if (concerned) {
             defining.ask();
         }
         if (!concerned || defining.isKnown()) {
             phase = Phase.TELLING;
-            record.ifPresent(tenure.feed()::publish);
+            record.ifPresent(context.feed()::publish);
         }
     }
 
@@ -128,12 +134,12 @@ final class HostingWork implements Work {
     }
 
     private void noteRest() {
-        Optional<TableRecord> record = tenure.records().find(table);
+        Optional<TableRecord> record = context.tables().find(table);
         if (record.flatMap(this::noted).isPresent()) {
             committing = true;
-            tenure.change(table, this::noted, () -> committing = false);
+            context.change(table, this::noted, () -> committing = false);
         } else if (hosting.missing().isEmpty()) {
-            tenure.hostingEnded(table, this);
+            ended.accept(this);
         }
     }
 

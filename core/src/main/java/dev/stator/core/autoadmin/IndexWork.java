@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class IndexWork implements Work {
-    private final Tenure tenure;
+    private final AdminContext context;
     private final TableId table;
     private final SecondaryIndex.Global index;
     private final ReplicaHosting hosting;
@@ -56,47 +56,36 @@ final class IndexWork implements Work {
         ACTING
     }
 
-    private IndexWork(Tenure tenure, TableRecord record, SecondaryIndex.Global index) {
-        this.tenure = tenure;
+    private IndexWork(AdminContext context, TableRecord record, SecondaryIndex.Global index) {
+        this.context = context;
         this.table = record.id();
         this.index = index;
-        hosting = new ReplicaHosting(tenure);
-        defining = new TableDefining(tenure, record);
+        hosting = new ReplicaHosting(context);
+        defining = new TableDefining(context, record);
         if (isCreated()) {
             hosting.addIndex(index.placement());
         }
         List<GroupReplica> dropped = new ArrayList<>(record.replicas());
         Set<GroupId> groups = groupsOf(index);
         dropped.removeIf(replica -> isCreated() || !groups.contains(replica.group()));
-        dropping = new ReplicaDropping(tenure, dropped);
+        dropping = new ReplicaDropping(context, dropped);
         phase = isCreated() ? Phase.HOSTING : Phase.DEFINING;
     }
 
     /** The work for a table of which an index is made or removed. */
-    static Optional<Work> of(Tenure tenure, TableRecord record) {
-        return changing(record).map(index -> new IndexWork(tenure, record, index));
-    }
-
-    /** The index that is being made or removed; there is one at most. */
-    static Optional<SecondaryIndex.Global> changing(TableRecord record) {
-        for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
-            IndexStatus status = index.state().status();
-            if (status == IndexStatus.CREATING || status == IndexStatus.DELETING) {
-                return Optional.of(index);
-            }
-        }
-        return Optional.empty();
+    static Optional<Work> of(AdminContext context, TableRecord record) {
+        return record.changingIndex().map(index -> new IndexWork(context, record, index));
     }
 
     /** Whether the table is UPDATING on account of an index. */
     static boolean isOfTable(TableRecord record) {
-        return changing(record).filter(index -> !index.state().backfilling()).isPresent();
+        return record.changingIndex().filter(index -> !index.state().backfilling()).isPresent();
     }
 
     /** Its index is the one that changes, and is not to go meanwhile where it was to come. */
     @Override
     public boolean isFor(TableRecord record) {
-        Optional<SecondaryIndex.Global> present = changing(record);
+        Optional<SecondaryIndex.Global> present = record.changingIndex();
         return present.isPresent()
                 && present.get().placement().id().equals(index.placement().id())
                 && present.get().state().status() == index.state().status();
@@ -150,7 +139,7 @@ final class IndexWork implements Work {
         }
         if (phase == Phase.DEFINING && defining.isKnown()) {
             phase = Phase.BACKFILLING;
-            tenure.change(table, this::backfilling, () -> {});
+            context.change(table, this::backfilling, () -> {});
         }
         if (phase == Phase.BACKFILLING && defining.isBackfilled(index.placement().id())) {
             phase = Phase.SETTLING;
@@ -169,12 +158,12 @@ final class IndexWork implements Work {
             return;
         }
         if (settling == null) {
-            settling = new Announcement(tenure, table);
-            tenure.records().find(table).map(this::announced).ifPresent(tenure.feed()::publish);
+            settling = new Announcement(context, table);
+            context.tables().find(table).map(this::announced).ifPresent(context.feed()::publish);
         }
         if (settling.isKnown()) {
             phase = Phase.ACTING;
-            tenure.change(table, this::settled, () -> {});
+            context.change(table, this::settled, () -> {});
         }
     }
 
@@ -185,7 +174,7 @@ final class IndexWork implements Work {
                 phase = Phase.TELLING;
             }
         }
-        if (phase == Phase.TELLING && tenure.feed().isTold(table)) {
+        if (phase == Phase.TELLING && context.feed().isTold(table)) {
             phase = Phase.DROPPING;
         }
         if (phase == Phase.DROPPING) {

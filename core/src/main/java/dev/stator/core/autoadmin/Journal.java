@@ -21,17 +21,22 @@ final class Journal {
     /** Of an event that a node has sent; the rest is cut. */
     private static final int TEXT_LENGTH_MAX = 1_000;
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final List<ClusterEvent> unwritten = new ArrayList<>();
     private final GatheredGroups<String> gathered = new GatheredGroups<>();
     private boolean writing;
 
-    Journal(Tenure tenure) {
-        this.tenure = tenure;
+    Journal(AdminContext context) {
+        this.context = context;
     }
 
     void note(String text) {
-        note(text, tenure.nowNanos());
+        note(text, context.nowNanos());
+    }
+
+    /** Returns the stored events. */
+    AdminResponse list() {
+        return new AdminResponse.Events(context.records().events().events());
     }
 
     /** Notes an event that a node has sent, and returns the answer for that node. */
@@ -41,14 +46,14 @@ final class Journal {
     }
 
     private void note(String text, long sinceNanos) {
-        long agoMillis = TimeUnit.NANOSECONDS.toMillis(tenure.nowNanos() - sinceNanos);
-        unwritten.add(new ClusterEvent(tenure.wallMillis() - agoMillis, text));
-        tenure.host().happened(text);
+        long agoMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - sinceNanos);
+        unwritten.add(new ClusterEvent(context.wallMillis() - agoMillis, text));
+        context.host().happened(text);
     }
 
     /** It happens to one group more. */
     void noteGroup(GroupId group, String reason) {
-        gathered.add(reason, group, tenure.nowNanos());
+        gathered.add(reason, group, context.nowNanos());
     }
 
     /** It has happened to these groups, to the first one at this time. */
@@ -74,36 +79,33 @@ final class Journal {
      * @param mayEnd whether another auto-admin is about to lead: then nothing waits to be gathered
      */
     void tick(boolean mayEnd) {
-        (mayEnd ? gathered.takeAll() : gathered.takeDue(tenure.nowNanos()))
+        (mayEnd ? gathered.takeAll() : gathered.takeDue(context.nowNanos()))
                 .forEach(due -> note(due.groups(), due.cause(), due.sinceNanos()));
-        if (!unwritten.isEmpty() && !writing && tenure.records().queued() == 0) {
+        if (!unwritten.isEmpty() && !writing && context.tasks().queued() == 0) {
             writing = true;
-            tenure.records().submit(new WriteTask());
+            context.tasks().submit(new WriteTask());
         }
     }
 
-    private final class WriteTask implements TableRecords.Task {
+    private final class WriteTask implements TaskQueue.Task {
         @Override
         public void start() {
             List<ClusterEvent> written = List.copyOf(unwritten);
-            EventList before = tenure.records().events();
-            EventList after = before.adding(written, tenure.wallMillis());
-            tenure.records()
+            EventList before = context.records().events();
+            EventList after = before.adding(written, context.wallMillis());
+            context.records()
                     .replace(
                             before,
                             after,
                             commit -> {
-                                if (commit == TableRecords.Commit.CONFLICT) {
-                                    tenure.reload(this::start);
+                                if (commit == Commit.CONFLICT) {
+                                    context.reload(this::start);
                                     return;
                                 }
                                 unwritten.subList(0, written.size()).clear();
                                 writing = false;
-                                tenure.records().finished();
+                                context.tasks().finished();
                             });
         }
-
-        @Override
-        public void abandon() {}
     }
 }

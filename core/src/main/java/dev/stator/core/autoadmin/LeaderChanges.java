@@ -38,16 +38,16 @@ final class LeaderChanges {
     }
 
     /** Writes those into the journal that are gathered. */
-    void tell(Tenure tenure) {
-        for (GatheredGroups.Gathered<Change> due : changes.takeDue(tenure.nowNanos())) {
+    void tell(AdminContext context) {
+        for (GatheredGroups.Gathered<Change> due : changes.takeDue(context.nowNanos())) {
             Change change = due.cause();
             String text =
                     "node '%s' leads in place of node '%s', %s"
                             .formatted(
-                                    tenure.name(change.to()),
-                                    tenure.name(change.from()),
-                                    reason(change, tenure));
-            tenure.journal().note(due.groups(), text, due.sinceNanos());
+                                    context.name(change.to()),
+                                    context.name(change.from()),
+                                    reason(change, context));
+            context.journal().note(due.groups(), text, due.sinceNanos());
         }
     }
 
@@ -56,8 +56,8 @@ final class LeaderChanges {
         changes.takeDue(nowNanos);
     }
 
-    private static String reason(Change change, Tenure tenure) {
-        if (tenure.feed().isAway(change.from())) {
+    private static String reason(Change change, AdminContext context) {
+        if (context.failures().isAway(change.from())) {
             return "which is away";
         }
         return switch (change.sign()) {

@@ -1,21 +1,20 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.TableRecords.Commit;
 import java.util.stream.Stream;
 
 /**
  * Raises the feature level of the cluster where every node offers a higher one, and tells the host
  * which one is in force.
  */
-final class LevelTask implements TableRecords.Task {
-    private final Tenure tenure;
-    private final TableRecords records;
-    private final AutoAdmin.Host host;
+final class LevelTask implements TaskQueue.Task {
+    private final AdminContext context;
+    private final ClusterRecords records;
+    private final AdminHost host;
 
-    LevelTask(Tenure tenure, AutoAdmin.Host host) {
-        this.tenure = tenure;
-        this.records = tenure.records();
-        this.host = host;
+    LevelTask(AdminContext context) {
+        this.context = context;
+        this.records = context.records();
+        this.host = context.host();
     }
 
     @Override
@@ -34,15 +33,15 @@ final class LevelTask implements TableRecords.Task {
      * Returns the present time, or a later one where another clock has dated a shard ahead of it.
      */
     private long afterAllShardsMillis() {
-        return Stream.concat(records.all().stream(), records.dropped().stream())
+        return Stream.concat(context.tables().all().stream(), context.tables().dropped().stream())
                 .flatMap(record -> record.streams().stream())
                 .mapToLong(stream -> stream.lastOpenedAtMillis() + 1)
-                .reduce(tenure.wallMillis(), Math::max);
+                .reduce(context.wallMillis(), Math::max);
     }
 
     private void written(Commit commit) {
         if (commit == Commit.CONFLICT) {
-            tenure.reload(this::start);
+            context.reload(this::start);
         } else {
             end();
         }
@@ -50,9 +49,6 @@ final class LevelTask implements TableRecords.Task {
 
     private void end() {
         host.levelInForce(records.level());
-        records.finished();
+        context.tasks().finished();
     }
-
-    @Override
-    public void abandon() {}
 }

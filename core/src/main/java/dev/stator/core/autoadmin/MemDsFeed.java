@@ -1,7 +1,6 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.agenda.Agenda;
-import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -42,15 +41,10 @@ final class MemDsFeed {
     /** After this a push that was not confirmed is taken for lost. */
     static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /**
-     * How long after its last answer a MemDS node may deny a table: a quarter longer than it does
-     * by its own clock, which covers the largest drift that {@code Timing} allows.
-     */
-    static final long DENIAL_NANOS = MemDs.DENIAL_NANOS * 5 / 4;
-
     private final Address self;
     private final long term;
     private final Agenda agenda;
+    private final FailureDetector failures;
     private final LongSupplier callIds;
     private final KnownReports<GroupRoute> routes;
     private final Consumer<Envelope> send;
@@ -89,13 +83,18 @@ final class MemDsFeed {
     }
 
     MemDsFeed(
-            Voice voice, Agenda agenda, KnownReports<GroupRoute> routes, List<ClusterNode> nodes) {
+            Voice voice,
+            Agenda agenda,
+            FailureDetector failures,
+            KnownReports<GroupRoute> routes,
+            List<ClusterNode> nodes) {
         this.self = voice.self();
         this.term = voice.term();
         this.callIds = voice.callIds();
         this.send = voice.send();
         this.level = voice.level();
         this.agenda = agenda;
+        this.failures = failures;
         this.routes = routes;
         become(nodes);
     }
@@ -108,6 +107,7 @@ final class MemDsFeed {
             listeners.computeIfAbsent(node.node(), Listener::new).become(node.has(NodeRole.MEMDS));
         }
         listeners.keySet().retainAll(present);
+        failures.watch(present);
     }
 
     /** The table takes requests, as it is in this record. */
@@ -148,36 +148,10 @@ final class MemDsFeed {
      */
     boolean isTold(TableId table) {
         for (Listener listener : listeners.values()) {
-            if (listener.unconfirmed.containsKey(table) && !listener.isAway()) {
+            if (listener.unconfirmed.containsKey(table) && !failures.isAway(listener.node)) {
                 return false;
             }
         }
-        return true;
-    }
-
-    /** Whether nothing is to be expected of the node at present. */
-    boolean isAway(NodeId node) {
-        Listener listener = listeners.get(node);
-        return listener != null && listener.isAway();
-    }
-
-    /** Whether the node has answered later than this. */
-    boolean hasAnsweredAfter(NodeId node, long nanos) {
-        Listener listener = listeners.get(node);
-        return listener != null && listener.hasAnswered && listener.answeredAtNanos - nanos > 0;
-    }
-
-    /**
-     * The node does not run, so that its MemDS knows nothing and answers nobody.
-     *
-     * @return whether that is news
-     */
-    boolean stopped(NodeId node) {
-        Listener listener = listeners.get(node);
-        if (listener == null || listener.stopped) {
-            return false;
-        }
-        listener.stopped = true;
         return true;
     }
 
@@ -222,12 +196,6 @@ final class MemDsFeed {
         private long underWay;
         private long sentAtNanos;
 
-        private long answeredAtNanos;
-        private boolean hasAnswered;
-
-        /** It answers when it runs again, and before that it can deny nothing. */
-        private boolean stopped;
-
         /** The last push after which it knew everything, and what became of it. */
         private long complete;
 
@@ -237,8 +205,6 @@ final class MemDsFeed {
         Listener(NodeId node) {
             this.node = node;
             this.sentAtNanos = agenda.nowNanos() - INTERVAL_NANOS;
-            // The auto-admin before this one may have proved its term until a moment ago.
-            this.answeredAtNanos = agenda.nowNanos();
         }
 
         /** It is a MemDS node from now on, or none. What is on its way says nothing of that. */
@@ -256,11 +222,6 @@ final class MemDsFeed {
 
         boolean mayKnowTables() {
             return holdsTables || !isEmpty;
-        }
-
-        /** It has stopped, or has not answered for so long that it goes by nothing it knows. */
-        private boolean isAway() {
-            return stopped || agenda.nowNanos() - answeredAtNanos >= DENIAL_NANOS;
         }
 
         private boolean idle() {
@@ -340,9 +301,7 @@ final class MemDsFeed {
                 return;
             }
             underWay = 0;
-            stopped = false;
-            hasAnswered = true;
-            answeredAtNanos = agenda.nowNanos();
+            failures.answered(node);
             if (!holdsTables) {
                 isEmpty = true;
                 unconfirmed.clear();

@@ -14,15 +14,15 @@ import java.util.Set;
  * (constant work). Nothing is told of the nodes that the cluster began with: everybody knows them.
  */
 final class NodeListFeed {
-    private final Tenure tenure;
+    private final AdminContext context;
     private NodeList told;
     private int next;
     private long tellAtNanos;
 
-    NodeListFeed(Tenure tenure, List<ClusterNode> founders) {
-        this.tenure = tenure;
+    NodeListFeed(AdminContext context, List<ClusterNode> founders) {
+        this.context = context;
         this.told = new NodeList(0, founders);
-        this.tellAtNanos = tenure.nowNanos();
+        this.tellAtNanos = context.nowNanos();
     }
 
     /** Also those that are nodes no more are told. */
@@ -39,8 +39,8 @@ final class NodeListFeed {
     }
 
     void tick() {
-        if (told.version() > 0 && tellAtNanos - tenure.nowNanos() <= 0) {
-            tellAtNanos = tenure.nowNanos() + MemDsFeed.INTERVAL_NANOS;
+        if (told.version() > 0 && tellAtNanos - context.nowNanos() <= 0) {
+            tellAtNanos = context.nowNanos() + MemDsFeed.INTERVAL_NANOS;
             next = (next + 1) % told.nodes().size();
             tell(Address.admin(told.nodes().get(next).node()));
         }
@@ -54,6 +54,6 @@ final class NodeListFeed {
     }
 
     private void tell(Address node) {
-        tenure.send(node, new PushNodes(told));
+        context.send(node, new PushNodes(told));
     }
 }

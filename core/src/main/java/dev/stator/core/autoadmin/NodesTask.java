@@ -6,13 +6,13 @@ import java.util.function.Consumer;
 
 /** A change of the list of nodes. */
 abstract class NodesTask extends ClientTask {
-    NodesTask(Tenure tenure, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    NodesTask(AdminContext context, Consumer<AdminResponse> reply) {
+        super(context, reply);
     }
 
     /** The answer, once the list is as it is to be. */
     AdminResponse response() {
-        return tenure().describeNodes();
+        return new Occupancy(context()).describe();
     }
 
     /** Ends with the list as it is. */
@@ -32,19 +32,14 @@ abstract class NodesTask extends ClientTask {
                             before,
                             after,
                             commit -> {
-                                if (commit == TableRecords.Commit.DONE) {
-                                    tenure().nodesChanged();
-                                    tenure().journal().note(event);
+                                if (commit == Commit.DONE) {
+                                    context().nodesChanged();
+                                    context().journal().note(event);
                                     end(response());
                                 } else {
                                     notCommitted(commit);
                                 }
                             });
         }
-    }
-
-    @Override
-    final boolean takesEffectLater() {
-        return false;
     }
 }

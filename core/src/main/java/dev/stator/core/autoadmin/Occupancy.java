@@ -16,17 +16,17 @@ import java.util.Optional;
 
 /** How many replicas each node has, and how many groups it leads, at one moment. */
 final class Occupancy {
-    private final Tenure tenure;
+    private final AdminContext context;
     private final Map<NodeId, Integer> replicas = new HashMap<>();
     private final Map<NodeId, Integer> leads = new HashMap<>();
 
     /** Whether the members of the system group are known: its leader tells them, and no record. */
     private boolean knowsSystem;
 
-    Occupancy(Tenure tenure) {
-        this.tenure = tenure;
+    Occupancy(AdminContext context) {
+        this.context = context;
         knowsSystem = count(GroupId.SYSTEM);
-        for (TableRecord record : tenure.records().all()) {
+        for (TableRecord record : context.tables().all()) {
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 if (!count(new GroupId(partition.groupId()))) {
                     count(Members.of(partition));
@@ -36,7 +36,7 @@ final class Occupancy {
     }
 
     private boolean count(GroupId group) {
-        Optional<GroupRoute> route = tenure.routes().find(group);
+        Optional<GroupRoute> route = context.routes().find(group);
         route.ifPresent(known -> {
             leads.merge(known.leader(), 1, Integer::sum);
             count(known.members());
@@ -60,9 +60,9 @@ final class Occupancy {
     }
 
     AdminResponse describe() {
-        Headroom headroom = tenure.headroom();
+        Headroom headroom = context.usage().headroom();
         return new AdminResponse.Nodes(
-                tenure.records().nodes().nodes().stream()
+                context.records().nodes().nodes().stream()
                         .map(node -> describe(node, headroom))
                         .toList());
     }
@@ -70,7 +70,7 @@ final class Occupancy {
     private NodeReport describe(ClusterNode node, Headroom headroom) {
         return new NodeReport(
                 node,
-                tenure.feed().isAway(node.node()),
+                context.failures().isAway(node.node()),
                 replicasOn(node.node()),
                 leads.getOrDefault(node.node(), 0),
                 headroom.of(node.node()));

@@ -11,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -30,17 +29,13 @@ final class PartWriter {
 
     private final SystemPartition partition;
     private final Agenda agenda;
-    private final BooleanSupplier isInDoubt;
+
     private final SequencedSet<PartName> unused = new LinkedHashSet<>();
     private int deleting;
 
-    /**
-     * @param isInDoubt whether this auto-admin seems to lead no more
-     */
-    PartWriter(SystemPartition partition, Agenda agenda, BooleanSupplier isInDoubt) {
+    PartWriter(SystemPartition partition, Agenda agenda) {
         this.partition = partition;
         this.agenda = agenda;
-        this.isInDoubt = isInDoubt;
     }
 
     /**
@@ -84,11 +79,11 @@ final class PartWriter {
                         case PartitionResponse.Served _ ->
                                 throw new IllegalStateException("to a write: " + response);
                         default -> {
-                            if (isInDoubt.getAsBoolean()) {
+                            if (partition.isInDoubt()) {
                                 then.accept(false);
                             } else {
                                 agenda.after(
-                                        TableRecords.RETRY_NANOS,
+                                        SystemPartition.RETRY_NANOS,
                                         () -> send(key, change, isNotDone, then));
                             }
                         }

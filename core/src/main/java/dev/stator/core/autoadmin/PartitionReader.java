@@ -13,19 +13,21 @@ import java.util.List;
 final class PartitionReader {
     static final int PAGE_PARTITIONS = 1_000;
 
-    private final Tenure tenure;
+    private final AdminContext context;
+    private final SplitCoordinator splits;
     private final List<PartitionReport> page = new ArrayList<>();
 
     /** The group behind which the page begins; zero once it was passed. */
     private long after;
 
-    PartitionReader(Tenure tenure) {
-        this.tenure = tenure;
+    PartitionReader(AdminContext context, SplitCoordinator splits) {
+        this.context = context;
+        this.splits = splits;
     }
 
     AdminResponse list(long afterGroup) {
         after = afterGroup;
-        for (TableRecord record : tenure.records().all()) {
+        for (TableRecord record : context.tables().all()) {
             add(record, "", record.table().partitions());
             for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
                 add(record, index.name(), index.placement().partitions());
@@ -53,13 +55,13 @@ final class PartitionReader {
     private PartitionReport report(
             TableRecord record, String index, PartitionDescriptor partition) {
         GroupId group = new GroupId(partition.groupId());
-        String obstacle = tenure.splitting().obstacle(group);
+        String obstacle = splits.obstacle(group);
         return new PartitionReport(
                 new PartitionReport.Owner(record.table().accountId(), record.table().name(), index),
                 partition.range(),
-                tenure.routes().find(group).map(route -> tenure.name(route.leader())).orElse(""),
-                tenure.descriptions().sum(List.of(partition)),
-                tenure.splitting().findings().of(group),
+                context.routes().find(group).map(route -> context.name(route.leader())).orElse(""),
+                context.descriptions().sum(List.of(partition)),
+                splits.findings().of(group),
                 record.splits().stream()
                         .filter(split -> split.parent().equals(group))
                         .findAny()

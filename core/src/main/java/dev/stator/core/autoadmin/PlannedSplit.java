@@ -11,6 +11,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,6 +72,8 @@ record PlannedSplit(GroupId parent, GroupId child, PlacementKey key, NodeId firs
             return partitions;
         }
         PartitionDescriptor whole = partitions.get(place);
+        Invariants.check(
+                whole.range().contains(key), "a split is outside its parent", whole.range(), key);
         List<MemberDescriptor> members = new ArrayList<>(whole.members());
         members.sort(
                 Comparator.comparing(

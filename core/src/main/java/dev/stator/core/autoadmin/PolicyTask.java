@@ -13,14 +13,14 @@ import java.util.function.Consumer;
 final class PolicyTask extends ClientTask {
     private final ChangePolicy request;
 
-    PolicyTask(Tenure tenure, ChangePolicy request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    PolicyTask(AdminContext context, ChangePolicy request, Consumer<AdminResponse> reply) {
+        super(context, reply);
         this.request = request;
     }
 
     @Override
     public void start() {
-        Optional<TableRecord> found = records().find(request.accountId(), request.tableName());
+        Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
         if (found.isEmpty()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
@@ -29,23 +29,19 @@ final class PolicyTask extends ClientTask {
         PolicyChange change = new PolicyChange(request.policy(), request.expectedRevisionId());
         try {
             change.check(before.policy(), "table " + request.tableName());
-            before.checkEstablished();
+            AdminErrors.checkEstablished(before);
         } catch (ApiException e) {
             fail(e.error());
             return;
         }
-        Optional<ResourcePolicy> changed = change.appliedTo(before.policy(), tenure().wallMillis());
+        Optional<ResourcePolicy> changed =
+                change.appliedTo(before.policy(), context().wallMillis());
         AdminResponse answer = change.answer(before.policy(), changed);
         if (changed.isEmpty()) {
             endUnchanged(answer);
         } else if (beginWriting()) {
             TableRecord after = before.withPolicy(changed.get());
-            records().replace(before, after, commit -> committed(commit, after, answer));
+            tables().replace(before, after, commit -> committed(commit, after, answer));
         }
-    }
-
-    @Override
-    boolean takesEffectLater() {
-        return false;
     }
 }

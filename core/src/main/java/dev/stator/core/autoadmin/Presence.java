@@ -11,7 +11,7 @@ import java.util.Set;
 
 /** Which nodes are there, and how long the others have been away. */
 final class Presence implements Succession.Nodes {
-    private final Tenure tenure;
+    private final AdminContext context;
     private final Map<NodeId, Long> awaySinceNanos = new HashMap<>();
 
     /** Of those that are away, the ones that others stand in for. */
@@ -22,8 +22,8 @@ final class Presence implements Succession.Nodes {
 
     private long stayingVersion = -1;
 
-    Presence(Tenure tenure) {
-        this.tenure = tenure;
+    Presence(AdminContext context) {
+        this.context = context;
     }
 
     /**
@@ -32,14 +32,14 @@ final class Presence implements Succession.Nodes {
      * @return whether a node has become {@linkplain #isAbsent absent} since the last call
      */
     boolean watch() {
-        awaySinceNanos.keySet().removeIf(node -> tenure.records().nodes().find(node).isEmpty());
+        awaySinceNanos.keySet().removeIf(node -> context.records().nodes().find(node).isEmpty());
         for (ClusterNode node : all()) {
-            if (tenure.feed().isAway(node.node())) {
-                if (awaySinceNanos.putIfAbsent(node.node(), tenure.nowNanos()) == null) {
-                    tenure.journal().note("node '%s' is away".formatted(node.name()));
+            if (context.failures().isAway(node.node())) {
+                if (awaySinceNanos.putIfAbsent(node.node(), context.nowNanos()) == null) {
+                    context.journal().note("node '%s' is away".formatted(node.name()));
                 }
             } else if (awaySinceNanos.remove(node.node()) != null) {
-                tenure.journal().note("node '%s' is back".formatted(node.name()));
+                context.journal().note("node '%s' is back".formatted(node.name()));
             }
         }
         absent.removeIf(node -> !isAbsent(node));
@@ -48,7 +48,7 @@ final class Presence implements Succession.Nodes {
 
     @Override
     public List<ClusterNode> all() {
-        return tenure.records().nodes().nodes();
+        return context.records().nodes().nodes();
     }
 
     @Override
@@ -62,18 +62,18 @@ final class Presence implements Succession.Nodes {
 
     private boolean isAwayFor(NodeId node, long nanos) {
         Long since = awaySinceNanos.get(node);
-        return since != null && tenure.nowNanos() - since >= nanos;
+        return since != null && context.nowNanos() - since >= nanos;
     }
 
     /** Whether a node is to lose its replicas to others: it leaves, or has been away for long. */
     @Override
     public boolean isGivenUp(NodeId node) {
-        return !staying().contains(node) || isAwayFor(node, tenure.periods().replaceAfterNanos());
+        return !staying().contains(node) || isAwayFor(node, context.periods().replaceAfterNanos());
     }
 
     /** Asked for every member of every group, so it is made once for each list of nodes. */
     private Set<NodeId> staying() {
-        NodeList nodes = tenure.records().nodes();
+        NodeList nodes = context.records().nodes();
         if (nodes.version() != stayingVersion) {
             stayingVersion = nodes.version();
             staying.clear();
@@ -86,20 +86,20 @@ final class Presence implements Succession.Nodes {
 
     @Override
     public String reasonOfEnd(NodeId node) {
-        return tenure.records().nodes().find(node).filter(ClusterNode::leaves).isPresent()
+        return context.records().nodes().find(node).filter(ClusterNode::leaves).isPresent()
                 ? isAway(node) ? "an operator has given it up" : "it is drained"
                 : "it has been away for long";
     }
 
     @Override
     public String name(NodeId node) {
-        return tenure.name(node);
+        return context.name(node);
     }
 
     /** Whether others stand in for a node: for one that is given up as soon as it is away. */
     @Override
     public boolean isAbsent(NodeId node) {
-        return isAwayFor(node, isGivenUp(node) ? 0 : tenure.periods().standInAfterNanos());
+        return isAwayFor(node, isGivenUp(node) ? 0 : context.periods().standInAfterNanos());
     }
 
     /** Whether a node is there, and stays. */

@@ -13,6 +13,7 @@ import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -52,7 +53,8 @@ final class Relocation {
     /** While there is nothing to do, all are looked at so much more seldom for each group. */
     private static final long CALM_NANOS_PER_GROUP = TimeUnit.MICROSECONDS.toNanos(500);
 
-    private final Tenure tenure;
+    private final AdminContext context;
+    private final Findings findings;
     private final SortedMap<GroupId, List<Member>> moves = new TreeMap<>();
     private final Presence presence;
     private final Balancing balancing = new Balancing();
@@ -90,34 +92,35 @@ final class Relocation {
 
     private long calmNodesVersion;
 
-    Relocation(Tenure tenure) {
-        this.tenure = tenure;
-        this.presence = new Presence(tenure);
-        this.lookAtNanos = tenure.nowNanos();
-        this.askAtNanos = tenure.nowNanos();
-        this.calmUntilNanos = tenure.nowNanos();
-        this.coolAtNanos = tenure.nowNanos() + Cooling.EVERY_NANOS;
+    Relocation(AdminContext context, Findings findings) {
+        this.context = context;
+        this.findings = findings;
+        this.presence = new Presence(context);
+        this.lookAtNanos = context.nowNanos();
+        this.askAtNanos = context.nowNanos();
+        this.calmUntilNanos = context.nowNanos();
+        this.coolAtNanos = context.nowNanos() + Cooling.EVERY_NANOS;
     }
 
     /** To be called with every tick, once all tables are known. */
     void advance() {
-        NodeList nodes = tenure.records().nodes();
-        boolean hasLevel = tenure.records().level() >= FeatureLevel.MEMBERS_CHANGE;
+        NodeList nodes = context.records().nodes();
+        boolean hasLevel = context.records().level() >= FeatureLevel.MEMBERS_CHANGE;
         boolean mayMove = // The last ones to move may have left no node to spare.
                 hasLevel && (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0);
         if (hasLevel && presence.watch()) {
-            lookAtNanos = tenure.nowNanos();
+            lookAtNanos = context.nowNanos();
         }
-        if (tenure.records().isInDoubt()) {
+        if (context.records().isInDoubt()) {
             return; // Another auto-admin may lead, and what this one knows may be old.
         }
-        if (lookAtNanos - tenure.nowNanos() <= 0) {
-            lookAtNanos = tenure.nowNanos() + LOOK_EVERY_NANOS;
+        if (lookAtNanos - context.nowNanos() <= 0) {
+            lookAtNanos = context.nowNanos() + LOOK_EVERY_NANOS;
             boolean isCalm =
                     isQuiet()
                             && !presence.isAnyAway()
                             && nodes.version() == calmNodesVersion
-                            && calmUntilNanos - tenure.nowNanos() > 0;
+                            && calmUntilNanos - context.nowNanos() > 0;
             moves.entrySet()
                     .removeIf(move ->
                             isDone(move.getKey(), move.getValue())
@@ -130,18 +133,18 @@ final class Relocation {
                 look();
                 calmNodesVersion = nodes.version();
                 calmUntilNanos =
-                        tenure.nowNanos()
+                        context.nowNanos()
                                 + (isQuiet()
-                                        ? tenure.records().groupCount() * CALM_NANOS_PER_GROUP
+                                        ? context.tables().groupCount() * CALM_NANOS_PER_GROUP
                                         : 0);
             }
-            if (moves.isEmpty() && coolAtNanos - tenure.nowNanos() <= 0) {
-                coolAtNanos = tenure.nowNanos() + Cooling.EVERY_NANOS;
+            if (moves.isEmpty() && coolAtNanos - context.nowNanos() <= 0) {
+                coolAtNanos = context.nowNanos() + Cooling.EVERY_NANOS;
                 cool();
             }
         }
-        if (askAtNanos - tenure.nowNanos() <= 0) {
-            askAtNanos = tenure.nowNanos() + ASK_AGAIN_NANOS;
+        if (askAtNanos - context.nowNanos() <= 0) {
+            askAtNanos = context.nowNanos() + ASK_AGAIN_NANOS;
             moves.forEach(this::ask);
         }
     }
@@ -157,17 +160,16 @@ final class Relocation {
     }
 
     private boolean lacksMember(List<Member> wanted) {
-        return wanted.stream().anyMatch(member -> tenure.feed().isAway(member.node()));
+        return wanted.stream().anyMatch(member -> context.failures().isAway(member.node()));
     }
 
     private void cool() {
-        Findings findings = tenure.splitting().findings();
         if (findings.groups().isEmpty()) {
             return;
         }
         List<ClusterNode> settled =
                 NodeList.with(NodeRole.STORAGE, presence.all()).stream()
-                        .filter(node -> !node.leaves() && !tenure.feed().isAway(node.node()))
+                        .filter(node -> !node.leaves() && !context.failures().isAway(node.node()))
                         .toList();
         List<Cooling.Group> groups =
                 reportedGroups().stream()
@@ -179,11 +181,11 @@ final class Relocation {
                                         group.sizeBytes(),
                                         findings.of(group.id())))
                         .toList();
-        new Cooling(settled, tenure.headroom(), groups)
+        new Cooling(settled, context.usage().headroom(), groups)
                 .plan()
                 .ifPresent(move -> {
                     moves.put(move.group().id(), move.group().members());
-                    tenure.journal()
+                    context.journal()
                             .noteGroup(
                                     move.group().id(),
                                     "the %s on node '%s' moves to node '%s', which has fewer requests"
@@ -203,11 +205,11 @@ final class Relocation {
                         NodeList.with(NodeRole.STORAGE, presence.all()).size()
                                 / Placement.REPLICAS);
         Load load = load();
-        boolean hasStandIns = tenure.records().level() >= FeatureLevel.NODES_JOIN;
-        Headroom headroom = tenure.headroom();
+        boolean hasStandIns = context.records().level() >= FeatureLevel.NODES_JOIN;
+        Headroom headroom = context.usage().headroom();
         Succession succession = new Succession(presence, hasStandIns, load, headroom);
         consider(GroupId.SYSTEM, succession, headroom);
-        for (TableRecord record : List.copyOf(tenure.records().all())) {
+        for (TableRecord record : List.copyOf(context.tables().all())) {
             noteMembers(record);
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 consider(new GroupId(partition.groupId()), succession, headroom);
@@ -217,7 +219,6 @@ final class Relocation {
             // Numbers are evened out by the groups with the fewest requests: heat has moves of its
             // own.
             List<Balancing.Group> groups = reportedGroups();
-            Findings findings = tenure.splitting().findings();
             Map<GroupId, Long> loads = new HashMap<>();
             findings.groups().forEach(group -> loads.put(group, findings.of(group).load()));
             groups.sort(Comparator.comparingLong(group -> loads.getOrDefault(group.id(), 0L)));
@@ -228,11 +229,11 @@ final class Relocation {
     /** By what is decided and what leaders say: the records follow later. */
     private Load load() {
         Load load = new Load();
-        for (TableRecord record : tenure.records().all()) {
+        for (TableRecord record : context.tables().all()) {
             for (PartitionDescriptor partition : record.table().allPartitions()) {
                 GroupId group = new GroupId(partition.groupId());
                 List<Member> known =
-                        tenure.routes()
+                        context.routes()
                                 .find(group)
                                 .map(GroupRoute::members)
                                 .orElseGet(() -> Members.of(partition));
@@ -243,10 +244,10 @@ final class Relocation {
     }
 
     private void balance(Balancing.View view) {
-        for (Balancing.Move move : balancing.plan(view, tenure.nowNanos())) {
+        for (Balancing.Move move : balancing.plan(view, context.nowNanos())) {
             moves.put(move.group().id(), move.members());
             optional.put(move.group().id(), move);
-            tenure.journal()
+            context.journal()
                     .noteGroup(
                             move.group().id(),
                             "the replica on node '%s' moves to node '%s', which has %s"
@@ -262,9 +263,9 @@ final class Relocation {
      */
     private List<Balancing.Group> reportedGroups() {
         List<Balancing.Group> groups = new ArrayList<>();
-        for (TableRecord record : tenure.records().all()) {
+        for (TableRecord record : context.tables().all()) {
             for (PartitionDescriptor partition : record.table().allPartitions()) {
-                tenure.routes()
+                context.routes()
                         .find(new GroupId(partition.groupId()))
                         .filter(route -> !presence.isAway(route.leader()))
                         .ifPresent(route ->
@@ -272,7 +273,7 @@ final class Relocation {
                                         new Balancing.Group(
                                                 route.group(),
                                                 route.members(),
-                                                tenure.descriptions().sizeBytes(partition))));
+                                                context.descriptions().sizeBytes(partition))));
             }
         }
         return groups;
@@ -280,26 +281,27 @@ final class Relocation {
 
     /** A node has a replica of the group: it may not have heard that it is no member any more. */
     void held(GroupId group, NodeId node) {
-        tenure.routes()
+        context.routes()
                 .find(group)
-                .filter(route -> tenure.records().level() >= FeatureLevel.MEMBERS_CHANGE)
+                .filter(route -> context.records().level() >= FeatureLevel.MEMBERS_CHANGE)
                 .filter(route -> route.members().stream().noneMatch(m -> m.node().equals(node)))
                 .ifPresent(route ->
-                        tenure.send(Address.storage(route.leader()), new TellRemoved(group, node)));
+                        context.send(
+                                Address.storage(route.leader()), new TellRemoved(group, node)));
     }
 
     /** The leader names these members; or the group is of no table any more. */
     private boolean isDone(GroupId group, List<Member> wanted) {
-        boolean isGone = !group.equals(GroupId.SYSTEM) && tenure.records().tableOf(group).isEmpty();
+        boolean isGone = !group.equals(GroupId.SYSTEM) && context.tables().tableOf(group).isEmpty();
         return isGone
-                || tenure.routes()
+                || context.routes()
                         .find(group)
                         .filter(route -> route.members().equals(wanted))
                         .isPresent();
     }
 
     private void consider(GroupId group, Succession succession, Headroom headroom) {
-        Optional<GroupRoute> route = tenure.routes().find(group);
+        Optional<GroupRoute> route = context.routes().find(group);
         List<Member> known = moves.get(group);
         if (route.isEmpty()) {
             return;
@@ -337,18 +339,18 @@ final class Relocation {
             moves.put(group, step.get().members());
             optional.remove(group);
             ask(group, step.get().members());
-            tenure.journal().noteGroup(group, step.get().reason());
+            context.journal().noteGroup(group, step.get().reason());
         }
     }
 
     private void noteUnreplaced(NodeId node) {
         if (presence.isAbsent(node) && unreplaced.add(node)) {
-            tenure.journal()
+            context.journal()
                     .note(
                             "no node can stand in for node '%s': its groups go on with a member less"
                                     .formatted(presence.name(node)));
         } else if (!presence.isAway(node) && presence.isGivenUp(node) && stranded.add(node)) {
-            tenure.journal()
+            context.journal()
                     .note(
                             "no node can take the replicas of node '%s', which is drained: start a storage node in its zone"
                                     .formatted(presence.name(node)));
@@ -398,7 +400,7 @@ final class Relocation {
     }
 
     private boolean isCopied(GroupId moving) {
-        return tenure.routes()
+        return context.routes()
                 .find(moving)
                 .filter(route -> isCopied(moves.getOrDefault(moving, List.of()), route.members()))
                 .isPresent();
@@ -416,10 +418,15 @@ final class Relocation {
     }
 
     private void ask(GroupId group, List<Member> wanted) {
-        tenure.routes()
+        Invariants.check(
+                wanted.stream().map(Member::node).distinct().count() == wanted.size(),
+                "a node is to be a member twice",
+                group,
+                wanted);
+        context.routes()
                 .find(group)
                 .ifPresent(route ->
-                        tenure.send(
+                        context.send(
                                 Address.storage(route.leader()), new ChangeMembers(group, wanted)));
     }
 
@@ -438,7 +445,7 @@ final class Relocation {
     private void noteNext() {
         noting = !outdated.isEmpty();
         if (noting) {
-            tenure.change(outdated.removeFirst(), this::withPresentMembers, this::noteNext);
+            context.change(outdated.removeFirst(), this::withPresentMembers, this::noteNext);
         }
     }
 
@@ -447,7 +454,7 @@ final class Relocation {
     }
 
     private List<MemberDescriptor> presentMembers(PartitionDescriptor partition) {
-        return tenure.routes()
+        return context.routes()
                 .find(new GroupId(partition.groupId()))
                 .map(GroupRoute::members)
                 .filter(

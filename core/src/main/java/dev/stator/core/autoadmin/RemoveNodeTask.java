@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 final class RemoveNodeTask extends NodesTask {
     private final RemoveNode request;
 
-    RemoveNodeTask(Tenure tenure, RemoveNode request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    RemoveNodeTask(AdminContext context, RemoveNode request, Consumer<AdminResponse> reply) {
+        super(context, reply);
         this.request = request;
     }
 
@@ -43,11 +43,12 @@ final class RemoveNodeTask extends NodesTask {
         } else if (!needed.isEmpty()) {
             fail(AdminErrors.onlyOne(request.name(), needed));
         } else if (!named.get().has(NodeRole.STORAGE)
-                || tenure().feed().isAway(named.get().node())
+                || context().failures().isAway(named.get().node())
                 || !hasStreams()) {
             remove(before, named.get());
         } else {
-            tenure().partition()
+            context()
+                    .partition()
                     .call(
                             named.get().node(),
                             new PartitionRequest.FindKeptChanges(),
@@ -64,7 +65,7 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     private boolean isDrained(ClusterNode node) {
-        return node.leaves() && new Occupancy(tenure()).isVacant(node.node());
+        return node.leaves() && new Occupancy(context()).isVacant(node.node());
     }
 
     private void remove(NodeList before, ClusterNode node) {
@@ -75,8 +76,8 @@ final class RemoveNodeTask extends NodesTask {
     }
 
     private boolean hasStreams() {
-        return !records().dropped().isEmpty()
-                || records().all().stream().anyMatch(record -> !record.streams().isEmpty());
+        return !tables().dropped().isEmpty()
+                || tables().all().stream().anyMatch(record -> !record.streams().isEmpty());
     }
 
     private void answered(PartitionResponse answer, NodeList before, ClusterNode node) {
@@ -85,7 +86,7 @@ final class RemoveNodeTask extends NodesTask {
                     new ApiError.Validation(
                             "Node '%s' does not say whether it has records of streams: try again, or stop it first"
                                     .formatted(request.name())));
-        } else if (untilMillis > tenure().wallMillis()) {
+        } else if (untilMillis > context().wallMillis()) {
             fail(
                     new ApiError.Validation(
                             "Node '%s' has records of streams, which can be read until %s: remove it then, or stop it first to give them up"

@@ -22,10 +22,10 @@ final class ReplaceTask extends NodesTask {
     private final String name;
     private final long askedNanos;
 
-    ReplaceTask(Tenure tenure, ReplaceNode request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    ReplaceTask(AdminContext context, ReplaceNode request, Consumer<AdminResponse> reply) {
+        super(context, reply);
         this.name = request.name();
-        this.askedNanos = tenure.nowNanos();
+        this.askedNanos = context.nowNanos();
     }
 
     @Override
@@ -42,10 +42,10 @@ final class ReplaceTask extends NodesTask {
                             .formatted(name));
         } else if (isAway(named.get())) {
             replace(before, named.get());
-        } else if (tenure().feed().hasAnsweredAfter(named.get().node(), askedNanos)) {
+        } else if (context().failures().hasAnsweredAfter(named.get().node(), askedNanos)) {
             refuse("Node '%s' is alive: drain it instead, or stop it first".formatted(name));
         } else {
-            tenure().after(LOOK_AGAIN_NANOS, this::start);
+            context().after(LOOK_AGAIN_NANOS, this::start);
         }
     }
 
@@ -76,7 +76,7 @@ final class ReplaceTask extends NodesTask {
     }
 
     private boolean isAway(ClusterNode node) {
-        return tenure().feed().isAway(node.node());
+        return context().failures().isAway(node.node());
     }
 
     private void refuse(String reason) {

@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Message.DropReplica;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.Collection;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -20,7 +21,7 @@ final class ReplicaDropping {
     /** How long a node that does not answer is waited for. */
     static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final SortedSet<GroupReplica> remaining;
     private final SortedMap<GroupId, Integer> sizes = new TreeMap<>();
     private final SortedMap<GroupId, Integer> left = new TreeMap<>();
@@ -31,12 +32,14 @@ final class ReplicaDropping {
     private final long beganNanos;
     private long askAtNanos;
 
-    ReplicaDropping(Tenure tenure, Collection<GroupReplica> replicas) {
-        this.tenure = tenure;
-        this.beganNanos = tenure.nowNanos();
+    ReplicaDropping(AdminContext context, Collection<GroupReplica> replicas) {
+        this.context = context;
+        this.beganNanos = context.nowNanos();
         this.askAtNanos = beganNanos;
         this.remaining = new TreeSet<>(replicas);
         for (GroupReplica replica : remaining) {
+            Invariants.check(
+                    !replica.group().equals(GroupId.SYSTEM), "the system group is dropped");
             sizes.merge(replica.group(), 1, Integer::sum);
         }
         left.putAll(sizes);
@@ -51,22 +54,22 @@ final class ReplicaDropping {
     }
 
     void ask() {
-        if (askAtNanos - tenure.nowNanos() > 0) {
+        if (askAtNanos - context.nowNanos() > 0) {
             return;
         }
-        askAtNanos = tenure.nowNanos() + ASK_AGAIN_NANOS;
+        askAtNanos = context.nowNanos() + ASK_AGAIN_NANOS;
         for (GroupReplica replica : remaining) {
-            tenure.send(
+            context.send(
                     Address.storage(replica.node()),
-                    new DropReplica(tenure.newCallId(), replica.group()));
+                    new DropReplica(context.newCallId(), replica.group()));
         }
     }
 
     /** All are gone; or, after a while, so many of each group that the rest is no quorum. */
     boolean isEnough() {
         return quorums == 0
-                && (beganNanos + WAIT_FOR_ALL_NANOS - tenure.nowNanos() <= 0
+                && (beganNanos + WAIT_FOR_ALL_NANOS - context.nowNanos() <= 0
                         || remaining.stream()
-                                .allMatch(replica -> tenure.feed().isAway(replica.node())));
+                                .allMatch(replica -> context.failures().isAway(replica.node())));
     }
 }

@@ -29,16 +29,16 @@ final class ReplicaHosting {
     /** How long to wait for the last replicas of groups that have a quorum, if they may come. */
     static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final SortedMap<GroupId, ReplicaDescriptor> groups = new TreeMap<>();
     private final SortedSet<GroupReplica> wanted = new TreeSet<>();
     private final SortedSet<GroupReplica> missing = new TreeSet<>();
     private final long beganNanos;
     private long askAtNanos;
 
-    ReplicaHosting(Tenure tenure) {
-        this.tenure = tenure;
-        this.beganNanos = tenure.nowNanos();
+    ReplicaHosting(AdminContext context) {
+        this.context = context;
+        this.beganNanos = context.nowNanos();
         this.askAtNanos = beganNanos;
     }
 
@@ -101,16 +101,16 @@ final class ReplicaHosting {
     }
 
     void ask(boolean urgent) {
-        if (askAtNanos - tenure.nowNanos() > 0) {
+        if (askAtNanos - context.nowNanos() > 0) {
             return;
         }
-        askAtNanos = tenure.nowNanos() + (urgent ? ASK_AGAIN_NANOS : ASK_REST_AGAIN_NANOS);
+        askAtNanos = context.nowNanos() + (urgent ? ASK_AGAIN_NANOS : ASK_REST_AGAIN_NANOS);
         for (GroupReplica replica : missing) {
             ReplicaDescriptor descriptor = groups.get(replica.group());
             if (descriptor != null) {
-                tenure.send(
+                context.send(
                         Address.storage(replica.node()),
-                        new HostReplica(tenure.newCallId(), descriptor));
+                        new HostReplica(context.newCallId(), descriptor));
             }
         }
     }
@@ -122,8 +122,8 @@ final class ReplicaHosting {
 
     private boolean areEnoughHosted() {
         boolean moreMayCome =
-                missing.stream().anyMatch(replica -> !tenure.feed().isAway(replica.node()));
-        if (moreMayCome && beganNanos + WAIT_FOR_ALL_NANOS - tenure.nowNanos() > 0) {
+                missing.stream().anyMatch(replica -> !context.failures().isAway(replica.node()));
+        if (moreMayCome && beganNanos + WAIT_FOR_ALL_NANOS - context.nowNanos() > 0) {
             return false;
         }
         for (ReplicaDescriptor group : groups.values()) {
@@ -142,7 +142,7 @@ final class ReplicaHosting {
 
     private boolean areAllLed() {
         for (GroupId group : groups.keySet()) {
-            if (tenure.routes().find(group).isEmpty()) {
+            if (context.routes().find(group).isEmpty()) {
                 return false;
             }
         }

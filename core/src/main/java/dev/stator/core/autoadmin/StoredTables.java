@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.wire.PartitionRequest;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.TableId;
@@ -13,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +25,12 @@ import java.util.stream.Stream;
  * more. A table that names a part which was not found has changed in between.
  */
 final class StoredTables {
+    private static final PartitionRequest.PageBounds PAGE =
+            new PartitionRequest.PageBounds(100, 1 << 20);
+
+    private static final PartitionRequest.PageBounds PAGE_OF_PARTS =
+            new PartitionRequest.PageBounds(1_000, 1 << 20);
+
     /** A record, and the items that hold its partitions. */
     record Stored(TableRecord record, TableParts parts) {}
 
@@ -49,9 +57,21 @@ final class StoredTables {
         this.incompleteBefore = incompleteBefore;
     }
 
-    /** For the next attempt, where this one {@linkplain #isTorn is torn}. */
-    StoredTables again() {
-        return new StoredTables(incomplete);
+    /** Reads all items, and begins again as often as a table changes during the read. */
+    void read(SystemPartition partition, Consumer<StoredTables> then) {
+        Runnable ended =
+                () -> {
+                    if (isTorn) {
+                        new StoredTables(incomplete).read(partition, then);
+                    } else {
+                        then.accept(this);
+                    }
+                };
+        Runnable readDropped =
+                () -> partition.scan(SystemItems.allDropped(), PAGE, this::addDropped, ended);
+        Runnable readTables =
+                () -> partition.scan(SystemItems.allTables(), PAGE, this::addTable, readDropped);
+        partition.scan(PartItems.all(), PAGE_OF_PARTS, this::addPart, readTables);
     }
 
     /** Whether a table has changed while it was read, so that all must be read again. */

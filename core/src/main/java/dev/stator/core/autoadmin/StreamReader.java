@@ -26,11 +26,11 @@ final class StreamReader {
     private static final Comparator<StreamName> ORDER =
             Comparator.comparing(StreamName::tableName).thenComparing(StreamName::label);
 
-    private final TableRecords records;
+    private final AdminContext context;
     private final StreamRetention retention;
 
-    StreamReader(TableRecords records, StreamRetention retention) {
-        this.records = records;
+    StreamReader(AdminContext context, StreamRetention retention) {
+        this.context = context;
         this.retention = retention;
     }
 
@@ -63,7 +63,7 @@ final class StreamReader {
                             find(request.accountId(), request.stream())
                                     .described()
                                     .narrowedTo(request.choice());
-                    OptionalLong since = records.clusterLevel().namedSinceMillis();
+                    OptionalLong since = context.records().clusterLevel().namedSinceMillis();
                     return since.isPresent()
                             ? new AdminResponse.NamedStream(stream, since.getAsLong())
                             : new AdminResponse.Stream(stream);
@@ -102,10 +102,10 @@ final class StreamReader {
 
     private NavigableMap<StreamName, Found> streams(String accountId, Optional<String> tableName) {
         NavigableMap<StreamName, Found> streams = new TreeMap<>(ORDER);
-        for (TableRecord dropped : records.dropped()) {
+        for (TableRecord dropped : context.tables().dropped()) {
             collect(dropped, accountId, tableName, streams);
         }
-        for (TableRecord record : records.tablesOf(accountId)) {
+        for (TableRecord record : context.tables().tablesOf(accountId)) {
             collect(record, accountId, tableName, streams);
         }
         return streams;
@@ -127,10 +127,7 @@ final class StreamReader {
     }
 
     private void ask(Consumer<AdminResponse> reply, Supplier<AdminResponse> answer) {
-        AdminResponse nothingDone = new AdminResponse.NotLeader(Optional.empty());
-        records.confirm(
-                () -> reply.accept(records.isLoaded() ? answerOrRefusal(answer) : nothingDone),
-                () -> reply.accept(nothingDone));
+        context.answerAsLeader(() -> answerOrRefusal(answer), reply);
     }
 
     private static AdminResponse answerOrRefusal(Supplier<AdminResponse> answer) {

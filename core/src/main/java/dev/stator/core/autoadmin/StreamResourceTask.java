@@ -23,11 +23,11 @@ final class StreamResourceTask extends ClientTask {
     private final AboutStreamResource request;
 
     StreamResourceTask(
-            Tenure tenure,
+            AdminContext context,
             StreamReader streams,
             AboutStreamResource request,
             Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+        super(context, reply);
         this.streams = streams;
         this.request = request;
     }
@@ -62,7 +62,7 @@ final class StreamResourceTask extends ClientTask {
                 PolicyChange change = new PolicyChange(asked.policy(), asked.expectedRevisionId());
                 change.check(present.policy(), "stream " + request.stream().label());
                 Optional<ResourcePolicy> changed =
-                        change.appliedTo(present.policy(), tenure().wallMillis());
+                        change.appliedTo(present.policy(), context().wallMillis());
                 write(
                         found,
                         changed.map(policy -> new StreamResource(present.tags(), policy))
@@ -74,10 +74,9 @@ final class StreamResourceTask extends ClientTask {
 
     private void write(StreamReader.Found found, StreamResource wanted, AdminResponse answer) {
         TableRecord before =
-                records()
-                        .find(found.table().id())
+                tables().find(found.table().id())
                         .orElseThrow(() -> new ApiException(AdminErrors.STREAM_OF_DELETED_TABLE));
-        before.checkEstablished();
+        AdminErrors.checkEstablished(before);
         if (wanted.equals(found.stream().resource())) {
             endUnchanged(answer);
             return;
@@ -95,12 +94,7 @@ final class StreamResourceTask extends ClientTask {
         }
         TableRecord after = before.withStreams(all);
         if (beginWriting()) {
-            records().replace(before, after, commit -> committed(commit, after, answer));
+            tables().replace(before, after, commit -> committed(commit, after, answer));
         }
-    }
-
-    @Override
-    boolean takesEffectLater() {
-        return false;
     }
 }

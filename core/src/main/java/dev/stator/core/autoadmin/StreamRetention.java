@@ -11,9 +11,6 @@ import java.util.concurrent.TimeUnit;
  * them of the tables that were dropped.
  */
 final class StreamRetention {
-    /** For how long the records of a stream may be read (developer guide, streams). */
-    static final long MILLIS = TimeUnit.HOURS.toMillis(24);
-
     /** Dropped tables that are kept; beyond that the oldest are forgotten early. */
     static final int MAX_DROPPED = 10_000;
 
@@ -22,18 +19,18 @@ final class StreamRetention {
 
     private static final long LOOK_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private int underWay;
     private long lookAtNanos;
 
-    StreamRetention(Tenure tenure) {
-        this.tenure = tenure;
-        this.lookAtNanos = tenure.nowNanos();
+    StreamRetention(AdminContext context) {
+        this.context = context;
+        this.lookAtNanos = context.nowNanos();
     }
 
     /** The streams of a table, as far as they may be read. */
     List<StreamRecord> kept(TableRecord record) {
-        long sinceMillis = tenure.wallMillis() - tenure.periods().streams().retentionMillis();
+        long sinceMillis = context.wallMillis() - context.periods().streams().retentionMillis();
         return record.streams().stream()
                 .flatMap(stream -> stream.since(sinceMillis, record.table()).stream())
                 .toList();
@@ -41,30 +38,30 @@ final class StreamRetention {
 
     /** To be called with every tick, once all tables are known. */
     void enforce() {
-        boolean isIdle = underWay == 0 && tenure.records().queued() == 0;
-        if (!isIdle || lookAtNanos - tenure.nowNanos() > 0) {
+        boolean isIdle = underWay == 0 && context.tasks().queued() == 0;
+        if (!isIdle || lookAtNanos - context.nowNanos() > 0) {
             return;
         }
-        for (TableRecord record : tenure.records().all()) {
+        for (TableRecord record : context.tables().all()) {
             if (underWay < CHANGES_MAX && withoutForgotten(record).isPresent()) {
                 underWay++;
-                tenure.change(record.id(), this::withoutForgotten, () -> underWay--);
+                context.change(record.id(), this::withoutForgotten, () -> underWay--);
             }
         }
         for (TableRecord record : outdated()) {
             if (underWay < CHANGES_MAX) {
                 underWay++;
-                tenure.records().submit(new ForgetTask(record));
+                context.tasks().submit(new ForgetTask(record));
             }
         }
         if (underWay < CHANGES_MAX) { // Else there may be more.
-            lookAtNanos = tenure.nowNanos() + LOOK_EVERY_NANOS;
+            lookAtNanos = context.nowNanos() + LOOK_EVERY_NANOS;
         }
     }
 
     /** Dropped tables that are not to be kept any longer. */
     private List<TableRecord> outdated() {
-        List<TableRecord> oldestFirst = new ArrayList<>(tenure.records().dropped());
+        List<TableRecord> oldestFirst = new ArrayList<>(context.tables().dropped());
         oldestFirst.sort(Comparator.comparingLong(StreamRetention::endedAtMillis));
         int excess = oldestFirst.size() - MAX_DROPPED;
         List<TableRecord> outdated = new ArrayList<>();
@@ -94,7 +91,7 @@ final class StreamRetention {
                 : Optional.of(record.withStreams(kept));
     }
 
-    private final class ForgetTask implements TableRecords.Task {
+    private final class ForgetTask implements TaskQueue.Task {
         private final TableRecord record;
 
         ForgetTask(TableRecord record) {
@@ -103,16 +100,13 @@ final class StreamRetention {
 
         @Override
         public void start() {
-            tenure.records()
+            context.tables()
                     .forgetDropped(
                             record,
                             () -> {
                                 underWay--;
-                                tenure.records().finished();
+                                context.tasks().finished();
                             });
         }
-
-        @Override
-        public void abandon() {}
     }
 }

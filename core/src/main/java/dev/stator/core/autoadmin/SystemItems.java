@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.model.AttributeValue;
@@ -90,16 +91,44 @@ final class SystemItems {
     private static final String NEXT_TABLE = "NextTable";
     private static final String NEXT_GROUP = "NextGroup";
 
-    static final PlacementKey LEVEL_KEY = PlacementKey.of(LEVELS, CLUSTER);
-    static final PlacementKey NODES_KEY = PlacementKey.of(NODE_LIST, CLUSTER);
-    static final PlacementKey EVENTS_KEY = PlacementKey.of(EVENT_LIST, CLUSTER);
     static final PlacementKey COUNTERS_KEY = PlacementKey.of(COUNTERS, IDS);
 
     /** Holds where there is no such item. */
     static final Condition ABSENT =
             new Condition.AttributeNotExists(DocumentPath.of(PARTITION_KEY));
 
+    static final SystemRecord.Format<ClusterLevel> LEVEL_FORMAT =
+            new SystemRecord.Format<>(
+                    PlacementKey.of(LEVELS, CLUSTER),
+                    ClusterLevel.FIRST,
+                    SystemItems::decodeLevel,
+                    SystemItems::encodeLevel,
+                    level -> hasLevel(level.number()));
+    static final SystemRecord.Format<EventList> EVENTS_FORMAT =
+            new SystemRecord.Format<>(
+                    PlacementKey.of(EVENT_LIST, CLUSTER),
+                    EventList.NONE,
+                    SystemItems::decodeEvents,
+                    SystemItems::encode,
+                    events -> hasVersion(events.version()));
+    static final SystemRecord.Format<Counters> COUNTERS_FORMAT =
+            new SystemRecord.Format<>(
+                    COUNTERS_KEY,
+                    Counters.FIRST,
+                    SystemItems::decodeCounters,
+                    SystemItems::encode,
+                    counters -> hasVersion(counters.version()));
+
     private SystemItems() {}
+
+    static SystemRecord.Format<NodeList> nodesFormat(List<ClusterNode> founders) {
+        return new SystemRecord.Format<>(
+                PlacementKey.of(NODE_LIST, CLUSTER),
+                new NodeList(0, founders),
+                SystemItems::decodeNodes,
+                SystemItems::encode,
+                nodes -> hasVersion(nodes.version()));
+    }
 
     /** Sorts as the items do: by account, then by the UTF-8 bytes of the name. */
     static String sortKey(String accountId, String tableName) {
@@ -347,16 +376,13 @@ final class SystemItems {
         return new EventList(number(item, RECORD_VERSION), EventList.decode(list(item, EVENTS)));
     }
 
-    static Condition unchanged(EventList events) {
-        return events.version() == 0 ? ABSENT : equal(RECORD_VERSION, events.version());
-    }
-
-    static Condition unchanged(NodeList nodes) {
-        return nodes.version() == 0 ? ABSENT : equal(RECORD_VERSION, nodes.version());
+    /** Returns the condition that an item has this version; zero stands for no item. */
+    private static Condition hasVersion(long version) {
+        return version == 0 ? ABSENT : equal(RECORD_VERSION, version);
     }
 
     /** Holds where this level is in force. */
-    static Condition hasLevel(int level) {
+    private static Condition hasLevel(int level) {
         return level == FeatureLevel.FIRST ? ABSENT : equal(LEVEL, level);
     }
 
@@ -376,10 +402,6 @@ final class SystemItems {
                         new Operand.Path(DocumentPath.of(RECORD_VERSION)),
                         new Operand.Constant(number(record.version())));
         return new Condition.Or(List.of(ABSENT, earlier));
-    }
-
-    static Condition unchanged(Counters counters) {
-        return counters.version() == 0 ? ABSENT : equal(RECORD_VERSION, counters.version());
     }
 
     private static Condition equal(String attribute, long value) {

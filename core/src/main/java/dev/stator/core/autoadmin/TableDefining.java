@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class TableDefining {
     static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final long version;
     private final TableDefinition definition;
 
@@ -35,12 +35,12 @@ final class TableDefining {
     private final TableRecord began;
     private long askAtNanos;
 
-    TableDefining(Tenure tenure, TableRecord record) {
-        this.tenure = tenure;
+    TableDefining(AdminContext context, TableRecord record) {
+        this.context = context;
         this.version = record.version();
         this.definition = record.definition();
         this.began = record;
-        this.askAtNanos = tenure.nowNanos();
+        this.askAtNanos = context.nowNanos();
     }
 
     void defined(TableDefined answer) {
@@ -51,27 +51,27 @@ final class TableDefining {
 
     /** Partitions may be split meanwhile. */
     private TableRecord present() {
-        return tenure.records().find(began.id()).orElse(began);
+        return context.tables().find(began.id()).orElse(began);
     }
 
     void ask() {
-        if (askAtNanos - tenure.nowNanos() > 0) {
+        if (askAtNanos - context.nowNanos() > 0) {
             return;
         }
         boolean backfills =
                 definition.schema().globalIndexes().stream()
                         .anyMatch(index -> index.state().status() == IndexStatus.CREATING);
-        askAtNanos = tenure.nowNanos() + ASK_AGAIN_NANOS;
+        askAtNanos = context.nowNanos() + ASK_AGAIN_NANOS;
         for (PartitionDescriptor partition : present().table().partitions()) {
             GroupId group = new GroupId(partition.groupId());
-            tenure.routes()
+            context.routes()
                     .find(group)
                     .filter(_ -> backfills || !answers.containsKey(group))
                     .ifPresent(route ->
-                            tenure.send(
+                            context.send(
                                     Address.storage(route.leader()),
                                     new DefineTable(
-                                            tenure.newCallId(), group, version, definition)));
+                                            context.newCallId(), group, version, definition)));
         }
     }
 
@@ -88,7 +88,7 @@ final class TableDefining {
                 continue;
             }
             List<Member> members = Members.of(partition);
-            long away = members.stream().filter(it -> tenure.feed().isAway(it.node())).count();
+            long away = members.stream().filter(it -> context.failures().isAway(it.node())).count();
             if (2 * away >= members.size()) {
                 return true;
             }
@@ -121,6 +121,6 @@ final class TableDefining {
                 bounds.add(stream.untoldBounds(bounds.size()));
             }
         }
-        return record.defined(bounds, tenure.wallMillis());
+        return record.defined(bounds, context.wallMillis());
     }
 }

@@ -24,10 +24,14 @@ final class TableLayout {
     private int tables;
     private int groups;
 
-    TableLayout(Tenure tenure) {
-        this.placement = tenure.placement();
-        this.first = tenure.records().counters();
-        this.shards = tenure.host().shardsOfEachTable();
+    TableLayout(AdminContext context) {
+        this.placement =
+                Placement.among(
+                        context.records().nodes().nodes(),
+                        context.failures()::isAway,
+                        context.usage().headroom());
+        this.first = context.records().counters();
+        this.shards = context.host().shardsOfEachTable();
     }
 
     /** The identifiers that are left when these are given. */

@@ -28,10 +28,10 @@ final class TableReader {
     private static final int PAGE_BYTES = 1 << 20;
 
     private final SystemPartition partition;
-    private final TableRecords records;
+    private final ClusterRecords records;
     private final Descriptions descriptions;
 
-    TableReader(SystemPartition partition, TableRecords records, Descriptions descriptions) {
+    TableReader(SystemPartition partition, ClusterRecords records, Descriptions descriptions) {
         this.records = records;
         this.partition = partition;
         this.descriptions = descriptions;
@@ -53,7 +53,8 @@ final class TableReader {
             return NOTHING_DONE;
         }
         Map<TableId, List<PartitionDescriptor>> known =
-                records.find(stored.id())
+                records.tables()
+                        .find(stored.id())
                         .map(TableRecord::table)
                         .orElse(stored)
                         .partitionsByOwner();

@@ -3,7 +3,7 @@ package dev.stator.core.autoadmin;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.Item;
-import dev.stator.model.error.ApiException;
+import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
@@ -83,18 +83,6 @@ record TableRecord(
 
     TableStatus status() {
         return table.status();
-    }
-
-    /**
-     * Refuses a change of a table that is being created or deleted, with an {@link ApiException}.
-     */
-    void checkEstablished() {
-        if (status() == TableStatus.CREATING) {
-            throw new ApiException(AdminErrors.beingCreated(table.name()));
-        }
-        if (status() == TableStatus.DELETING) {
-            throw new ApiException(AdminErrors.beingDeleted(table.name()));
-        }
     }
 
     TableRecord changed(TableDescriptor newTable) {
@@ -346,6 +334,17 @@ record TableRecord(
         return changed(table.withSchema(table.schema().withGlobalIndexes(indexes)))
                 .with(version, streams, false)
                 .without(split);
+    }
+
+    /** Returns the global index that is being created or deleted; there is at most one. */
+    Optional<SecondaryIndex.Global> changingIndex() {
+        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+            IndexStatus status = index.state().status();
+            if (status == IndexStatus.CREATING || status == IndexStatus.DELETING) {
+                return Optional.of(index);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether the table itself may have a partition that the record lacks. */

@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.core.operations.tables.TableChanges;
 import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -17,19 +16,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Changes a table (API reference, UpdateTable). Tags and protection take effect at once. */
-final class UpdateTask extends ClientTask {
+final class UpdateTask extends TableTask {
     private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private final UpdateTable request;
 
-    UpdateTask(Tenure tenure, UpdateTable request, Consumer<AdminResponse> reply) {
-        super(tenure, reply);
+    UpdateTask(
+            AdminContext context,
+            TableWorks works,
+            UpdateTable request,
+            Consumer<AdminResponse> reply) {
+        super(context, works, reply);
         this.request = request;
     }
 
     @Override
     public void start() {
-        Optional<TableRecord> found = records().find(request.accountId(), request.tableName());
+        Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
         if (found.isEmpty()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
@@ -48,14 +51,15 @@ final class UpdateTask extends ClientTask {
             return;
         }
         TableDescriptor table = before.table();
-        TableDescriptor wanted = TableChanges.apply(table, request.change(), tenure().wallMillis());
+        TableDescriptor wanted =
+                TableChanges.apply(table, request.change(), context().wallMillis());
         if (wanted.equals(table)) {
-            endUnchanged(tenure().descriptions().of(takesTime() ? updating(table) : table));
+            endUnchanged(context().descriptions().of(takesTime() ? updating(table) : table));
             return;
         }
         List<Long> switches = switches(before, wanted);
         boolean isChanging = table.status() == TableStatus.UPDATING;
-        if (takesTime() && !isChanging && !tenure().mayChangeOneMore()) {
+        if (takesTime() && !isChanging && !mayChangeOneMore()) {
             fail(AdminErrors.TOO_MANY_CHANGING);
             return;
         }
@@ -63,10 +67,10 @@ final class UpdateTask extends ClientTask {
             write(before, wanted, switches);
             return;
         }
-        TableLayout places = new TableLayout(tenure());
+        TableLayout places = new TableLayout(context());
         TableDescriptor placed = places.withIndexes(wanted);
         records()
-                .write(
+                .allocate(
                         places.left(),
                         commit -> {
                             if (commit == Commit.DONE) {
@@ -82,11 +86,10 @@ final class UpdateTask extends ClientTask {
         TableRecord changed = before.changed(takesTime() ? updating(wanted) : wanted, switches);
         TableRecord after =
                 FeatureLevel.isAboutStreams(request.change())
-                        ? changed.redefined(tenure().wallMillis())
+                        ? changed.redefined(context().wallMillis())
                         : changed;
         if (beginWriting()) {
-            records()
-                    .replace(
+            tables().replace(
                             before,
                             after,
                             commit -> committed(commit, after, answered(table, after.table())));
@@ -160,7 +163,7 @@ final class UpdateTask extends ClientTask {
 
     /** When the table was switched to on-demand during the last day, this time included. */
     private List<Long> switches(TableRecord before, TableDescriptor wanted) {
-        long now = tenure().wallMillis();
+        long now = context().wallMillis();
         List<Long> recent = new ArrayList<>();
         for (Long millis : before.onDemandSwitches()) {
             if (millis > now - DAY_MILLIS) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * DefiningWork} must have told all partitions, too.
  */
 final class UpdateWork implements Work {
-    private final Tenure tenure;
+    private final AdminContext context;
     private final TableId table;
     private final Subject subject;
     private final Announcement announcement;
@@ -38,25 +38,25 @@ final class UpdateWork implements Work {
         }
     }
 
-    private UpdateWork(Tenure tenure, TableRecord record) {
-        this.tenure = tenure;
+    private UpdateWork(AdminContext context, TableRecord record) {
+        this.context = context;
         this.table = record.id();
         this.subject = Subject.of(record);
-        this.announcement = new Announcement(tenure, table);
+        this.announcement = new Announcement(context, table);
     }
 
     /** The work for a table of which something changes that is not a matter of one index. */
-    static Optional<Work> of(Tenure tenure, TableRecord record) {
-        return isNeeded(record) ? Optional.of(new UpdateWork(tenure, record)) : Optional.empty();
+    static Optional<Work> of(AdminContext context, TableRecord record) {
+        return isNeeded(record) ? Optional.of(new UpdateWork(context, record)) : Optional.empty();
     }
 
     @Override
     public void advance() {
         boolean isSettled =
-                tenure.records().find(table).filter(TableRecord::isStreamSettled).isPresent();
+                context.tables().find(table).filter(TableRecord::isStreamSettled).isPresent();
         if (!committing && announcement.isKnown() && isSettled) {
             committing = true;
-            tenure.change(table, this::activated, () -> {});
+            context.change(table, this::activated, () -> {});
         }
     }
 

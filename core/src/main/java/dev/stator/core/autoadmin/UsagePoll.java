@@ -21,15 +21,15 @@ final class UsagePoll {
     static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Tenure tenure;
+    private final AdminContext context;
 
     /** The questions that are fresh, by their call identifiers. */
     private final NavigableMap<Long, Round> rounds = new TreeMap<>();
 
     private record Round(long askedNanos, Map<NodeId, NodeUsage> answers) {}
 
-    UsagePoll(Tenure tenure) {
-        this.tenure = tenure;
+    UsagePoll(AdminContext context) {
+        this.context = context;
     }
 
     void tick() {
@@ -37,11 +37,11 @@ final class UsagePoll {
         boolean isDue =
                 rounds.isEmpty() || ageNanos(rounds.lastEntry().getValue()) >= ASK_EVERY_NANOS;
         if (isDue && isKnownToNodes()) {
-            long callId = tenure.newCallId();
-            rounds.put(callId, new Round(tenure.nowNanos(), new HashMap<>()));
-            for (ClusterNode node : tenure.records().nodes().nodes()) {
+            long callId = context.newCallId();
+            rounds.put(callId, new Round(context.nowNanos(), new HashMap<>()));
+            for (ClusterNode node : context.records().nodes().nodes()) {
                 if (node.roles().hostReplicas()) {
-                    tenure.send(Address.admin(node.node()), new AskUsage(callId));
+                    context.send(Address.admin(node.node()), new AskUsage(callId));
                 }
             }
         }
@@ -66,10 +66,10 @@ final class UsagePoll {
     }
 
     private boolean isKnownToNodes() {
-        return tenure.records().level() >= FeatureLevel.PLACEMENT;
+        return context.records().level() >= FeatureLevel.PLACEMENT;
     }
 
     private long ageNanos(Round round) {
-        return tenure.nowNanos() - round.askedNanos();
+        return context.nowNanos() - round.askedNanos();
     }
 }

@@ -65,7 +65,9 @@ class MemDsFeedTest {
         MemDsFeed.Voice voice =
                 new MemDsFeed.Voice(
                         Address.admin(NODE_A), 1, () -> ++callIds, this::send, () -> level);
-        feed = new MemDsFeed(voice, agenda, KnownReports.ofRoutes(), NODES);
+        feed =
+                new MemDsFeed(
+                        voice, agenda, new FailureDetector(agenda), KnownReports.ofRoutes(), NODES);
     }
 
     private void start(NodeId node) {

@@ -104,13 +104,13 @@ final class SmallWorld {
             return new AutoAdmin(
                     Address.admin(node),
                     founders,
-                    new AutoAdmin.Periods(
+                    new AdminPeriods(
                             RouterLimits.CACHES_ELSEWHERE_NANOS,
                             streamPeriods,
                             REPLACE_AFTER_NANOS,
                             REPLACE_AFTER_NANOS),
                     SmallWorld.this::transmit,
-                    new AutoAdmin.Host() {
+                    new AdminHost() {
                         @Override
                         public void keyNamed(TableDescriptor table) {
                             namedKeys.add(table);
@@ -157,7 +157,7 @@ final class SmallWorld {
     /** Tables of which an auto-admin has told that somebody counts on their encryption. */
     final List<TableDescriptor> namedKeys = new ArrayList<>();
 
-    private final AutoAdmin.StreamPeriods streamPeriods;
+    private final StreamPeriods streamPeriods;
     final DefinedPartitions partitions = new DefinedPartitions();
 
     /** For auto-admins that start from now on. */
@@ -213,14 +213,14 @@ final class SmallWorld {
     long nowMillis;
 
     SmallWorld(long seed) {
-        this(seed, AutoAdmin.StreamPeriods.DEFAULT);
+        this(seed, StreamPeriods.DEFAULT);
     }
 
     SmallWorld(long seed, long streamRetentionMillis) {
-        this(seed, new AutoAdmin.StreamPeriods(streamRetentionMillis, ShardRollOver.MILLIS));
+        this(seed, new StreamPeriods(streamRetentionMillis, StreamPeriods.DEFAULT.shardMillis()));
     }
 
-    SmallWorld(long seed, AutoAdmin.StreamPeriods streamPeriods) {
+    SmallWorld(long seed, StreamPeriods streamPeriods) {
         this.streamPeriods = streamPeriods;
         random = new Random(seed);
         for (ClusterNode node : SampleTables.NODES) {

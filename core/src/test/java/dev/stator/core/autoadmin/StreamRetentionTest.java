@@ -55,7 +55,7 @@ class StreamRetentionTest {
     @Test
     void aTableIsKeptForADayFromTheEndOfItsLastStream() {
         long day = TimeUnit.DAYS.toMillis(1);
-        assertThat(AutoAdmin.StreamPeriods.DEFAULT.retentionMillis()).isEqualTo(day);
+        assertThat(StreamPeriods.DEFAULT.retentionMillis()).isEqualTo(day);
         drop(1, 1, SmallWorld.WALL_MILLIS - RETENTION_MILLIS + 2 * LONG_ENOUGH_MILLIS);
         world.lead(NODE_A);
 

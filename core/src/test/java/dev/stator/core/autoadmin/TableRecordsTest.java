@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.agenda.Agenda;
-import dev.stator.core.autoadmin.TableRecords.Commit;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.PartitionCall;
@@ -56,7 +55,8 @@ class TableRecordsTest {
         final List<PartitionRequest.Write> written = new ArrayList<>();
         final List<Commit> commits = new ArrayList<>();
         final SystemPartition partition;
-        final TableRecords records;
+        final ClusterRecords records;
+        final TableRecords tables;
         private long callIds;
         private long nowNanos;
 
@@ -67,7 +67,8 @@ class TableRecordsTest {
                             agenda,
                             () -> ++callIds,
                             envelope -> calls.add((PartitionCall) envelope.message()));
-            records = new TableRecords("term " + ++terms, partition, agenda, NODES);
+            records = new ClusterRecords("term " + ++terms, partition, agenda, NODES);
+            tables = records.tables();
         }
 
         Admin loaded() {
@@ -77,7 +78,7 @@ class TableRecordsTest {
         }
 
         TableRecord record() {
-            return records.find(TABLE).orElseThrow();
+            return tables.find(TABLE).orElseThrow();
         }
 
         void serve(int position) {
@@ -90,7 +91,7 @@ class TableRecordsTest {
 
         void answer(PartitionCall call, PartitionResponse response) {
             partition.answered(call.callId(), response);
-            nowNanos += TableRecords.RETRY_NANOS;
+            nowNanos += SystemPartition.RETRY_NANOS;
             agenda.begin(nowNanos);
             agenda.finish();
         }
@@ -112,7 +113,7 @@ class TableRecordsTest {
 
         TableRecord begin(UnaryOperator<TableRecord> change) {
             TableRecord after = change.apply(record());
-            records.replace(record(), after, commits::add);
+            tables.replace(record(), after, commits::add);
             return after;
         }
 
@@ -126,7 +127,7 @@ class TableRecordsTest {
         /** As a deletion ends where the table has streams. */
         void beginRemoval() {
             TableRecord record = record();
-            records.drop(record, _ -> records.remove(record, commits::add));
+            tables.drop(record, _ -> tables.remove(record, commits::add));
         }
     }
 
@@ -136,8 +137,8 @@ class TableRecordsTest {
         store.pageItems = Math.max(3, partitions / 2);
         Admin admin = new Admin().loaded();
         admin.records.raise(ClusterLevel.FIRST.raisedTo(level, 1), _ -> {});
-        admin.records.write(admin.records.counters().after(2, 1), _ -> {});
-        admin.records.create(TableRecord.created(active("orders", 1, 2), null), _ -> {});
+        admin.records.allocate(admin.records.counters().after(2, 1), _ -> {});
+        admin.tables.create(TableRecord.created(active("orders", 1, 2), null), _ -> {});
         admin.finish();
         TableDescriptor table = indexed(active("orders", 1, partitions), 1_000, 2);
         List<StreamBounds> bounds =
@@ -313,25 +314,25 @@ class TableRecordsTest {
                 wasCut = deposed.serveFirst(step);
                 Admin successor = new Admin().loaded();
                 TableRecord last =
-                        successor.records.find(TABLE).isEmpty()
+                        successor.tables.find(TABLE).isEmpty()
                                 ? store.dropped().getFirst()
                                 : successor.change(rollingOver(101, 5_000));
-                if (successor.records.find(TABLE).isPresent()) {
+                if (successor.tables.find(TABLE).isPresent()) {
                     successor.beginRemoval();
                     successor.finish();
                 }
                 if (!isForgottenFirst) {
                     deposed.finish();
                 }
-                assertThat(new Admin().loaded().records.dropped())
+                assertThat(new Admin().loaded().tables.dropped())
                         .as("step %d", step)
                         .containsExactly(last);
 
-                successor.records.forgetDropped(last, () -> {});
+                successor.tables.forgetDropped(last, () -> {});
                 successor.finish();
                 assertThat(store.in(PartItems.all())).isEmpty();
                 deposed.finish();
-                assertThat(new Admin().loaded().records.dropped()).isEmpty();
+                assertThat(new Admin().loaded().tables.dropped()).isEmpty();
                 assertThat(store.in(SystemItems.allDropped())).isEmpty();
             }
         }
@@ -340,7 +341,7 @@ class TableRecordsTest {
     @Test
     void partsThatACrashHasLeftOfARemovedTableAreDeleted() {
         Admin crashing = withTable(4);
-        crashing.records.remove(crashing.record(), crashing.commits::add);
+        crashing.tables.remove(crashing.record(), crashing.commits::add);
         crashing.serveFirst(2);
         assertThat(store.in(PartItems.all())).isNotEmpty();
 

@@ -1,5 +1,7 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.autoadmin.AdminHost;
+import dev.stator.core.autoadmin.AdminPeriods;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
@@ -55,7 +57,7 @@ public final class ControlRunner implements EventLoop.Owner {
                 new AutoAdmin(
                         Address.admin(plan.self()),
                         plan.founders(),
-                        AutoAdmin.Periods.of(plan.caches().routerCacheNanos())
+                        AdminPeriods.of(plan.caches().routerCacheNanos())
                                 .withStreams(StreamProperties.periods()),
                         transport::send,
                         new Host(
@@ -72,7 +74,7 @@ public final class ControlRunner implements EventLoop.Owner {
             GroupChanges changes,
             OwnReplicas replicas,
             int shardsOfEachTable)
-            implements AutoAdmin.Host {
+            implements AdminHost {
         @Override
         public NodeUsage usage() {
             return gauge.look();

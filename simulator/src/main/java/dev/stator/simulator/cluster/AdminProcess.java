@@ -1,6 +1,9 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.autoadmin.AdminHost;
+import dev.stator.core.autoadmin.AdminPeriods;
 import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.StreamPeriods;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
@@ -39,14 +42,14 @@ final class AdminProcess {
                 new AutoAdmin(
                         Address.admin(process.node().id()),
                         process.node().cluster().founders().nodes(),
-                        AutoAdmin.Periods.of(
+                        AdminPeriods.of(
                                         process.node().cluster().sharedTableNews().isPresent()
                                                 ? 0
                                                 : RouterLimits.CACHES_ELSEWHERE_NANOS)
                                 .withAbsence(STAND_IN_AFTER_NANOS, REPLACE_AFTER_NANOS)
                                 .withStreams(
-                                        new AutoAdmin.StreamPeriods(
-                                                AutoAdmin.StreamPeriods.DEFAULT.retentionMillis(),
+                                        new StreamPeriods(
+                                                StreamPeriods.DEFAULT.retentionMillis(),
                                                 process.node()
                                                         .cluster()
                                                         .setup()
@@ -56,7 +59,7 @@ final class AdminProcess {
                         new Host());
     }
 
-    private final class Host implements AutoAdmin.Host {
+    private final class Host implements AdminHost {
         @Override
         public void keyNamed(TableDescriptor table) {}
 

@@ -1,6 +1,6 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.StreamPeriods;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
@@ -160,7 +160,7 @@ public record Swarm(
         long shardMillis =
                 rolling
                         ? SHARD_MILLIS_MIN + random.nextInt(SHARD_MILLIS_MORE)
-                        : AutoAdmin.StreamPeriods.DEFAULT.shardMillis();
+                        : StreamPeriods.DEFAULT.shardMillis();
         boolean specialized = random.nextInt(SPECIALIZED_ONE_IN) == 0;
         int level =
                 random.nextInt(EARLIER_LEVEL_ONE_IN) == 0

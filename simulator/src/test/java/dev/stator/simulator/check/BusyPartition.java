@@ -2,7 +2,7 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.StreamPeriods;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.operations.api.ApiResponse;
@@ -117,7 +117,7 @@ final class BusyPartition implements ClusterObserver {
                 new Limits(16, 1 << 20, 1_000, 1 << 20, 25_000, CATCH_UP_BYTES, 1 << 20, 200),
                 true,
                 false,
-                AutoAdmin.StreamPeriods.DEFAULT.shardMillis(),
+                StreamPeriods.DEFAULT.shardMillis(),
                 level,
                 SplitLimits.DEFAULT,
                 backlogs);

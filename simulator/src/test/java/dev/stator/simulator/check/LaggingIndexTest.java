@@ -2,7 +2,7 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.StreamPeriods;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.node.ReplicaStatus;
@@ -93,7 +93,7 @@ class LaggingIndexTest {
                     new Limits(16, 1 << 20, 1_000, 1 << 20, 0, 1 << 20, 1 << 20, 2_000),
                     true,
                     false,
-                    AutoAdmin.StreamPeriods.DEFAULT.shardMillis(),
+                    StreamPeriods.DEFAULT.shardMillis(),
                     FeatureLevel.HIGHEST,
                     SplitLimits.DEFAULT,
                     backlogs);

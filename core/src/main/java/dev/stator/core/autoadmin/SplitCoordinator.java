@@ -1,7 +1,8 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.SplitPlanning.Wish;
+import dev.stator.core.autoadmin.SplitSelector.Wish;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.core.wire.SplitMessage.SplitDecided;
@@ -35,20 +36,17 @@ import java.util.stream.Stream;
  * A plan is stored before anybody hears of it, and goes only by the word of the parent's log. So
  * the record names every group that there may be, whoever leads the system group.
  */
-final class Splitting {
+final class SplitCoordinator {
     /** Splits that are under way at a time. */
     static final int SPLITS_MAX = 8;
-
-    /** Of a table and its indexes together. */
-    static final int PARTITIONS_MAX = 8_192;
 
     /** For how long a partition that has declined is left alone. */
     static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final Tenure tenure;
-    private final SplitPlanning planning;
+    private final AdminContext context;
+    private final SplitSelector selector;
     private final Findings findings = new Findings();
 
     /** Tables that have plans, or lack partitions. */
@@ -64,14 +62,21 @@ final class Splitting {
 
     private record Declined(String obstacle, long atNanos) {}
 
-    Splitting(Tenure tenure) {
-        this.tenure = tenure;
-        this.planning = new SplitPlanning(tenure);
-        this.lookAtNanos = tenure.nowNanos();
+    SplitCoordinator(AdminContext context) {
+        this.context = context;
+        this.selector = new SplitSelector(context);
+        this.lookAtNanos = context.nowNanos();
     }
 
     Findings findings() {
         return findings;
+    }
+
+    /**
+     * Returns the page of partitions that follows the given group; zero asks for the first page.
+     */
+    AdminResponse listPartitions(long afterGroup) {
+        return new PartitionReader(context, this).list(afterGroup);
     }
 
     /** Why the partition has declined to split lately; empty where it has not. */
@@ -83,13 +88,13 @@ final class Splitting {
     boolean isQuiet() {
         return planned == 0
                 && tables.stream()
-                        .flatMap(table -> tenure.records().find(table).stream())
+                        .flatMap(table -> context.tables().find(table).stream())
                         .allMatch(record -> record.splits().isEmpty());
     }
 
     /** The table is stored as this record. */
     void changed(TableRecord record) {
-        if (record.splits().isEmpty() && planning.aheadOfDemand(record).isEmpty()) {
+        if (record.splits().isEmpty() && selector.aheadOfDemand(record).isEmpty()) {
             tables.remove(record.id());
         } else {
             tables.add(record.id());
@@ -98,51 +103,51 @@ final class Splitting {
 
     /** To be called with every tick, once all tables are known. */
     void advance() {
-        long nowNanos = tenure.nowNanos();
-        if (lookAtNanos - nowNanos > 0 || tenure.records().level() < FeatureLevel.SPLITS) {
+        long nowNanos = context.nowNanos();
+        if (lookAtNanos - nowNanos > 0 || context.records().level() < FeatureLevel.SPLITS) {
             return;
         }
         lookAtNanos = nowNanos + LOOK_EVERY_NANOS;
         declined.values().removeIf(last -> nowNanos - last.atNanos() >= Findings.FRESH_NANOS);
-        tables.removeIf(table -> tenure.records().find(table).isEmpty());
+        tables.removeIf(table -> context.tables().find(table).isEmpty());
         List<Wish> wishes = new ArrayList<>();
         findings.takeWanted(nowNanos)
-                .forEach(finding -> planning.of(finding).ifPresent(wishes::add));
+                .forEach(finding -> selector.of(finding).ifPresent(wishes::add));
         int underWay = 0;
         for (TableId table : tables) {
-            TableRecord record = tenure.records().find(table).orElseThrow();
+            TableRecord record = context.tables().find(table).orElseThrow();
             record.splits().forEach(split -> ask(record, split));
             underWay += (int) record.splits().stream().filter(this::hasLeader).count();
-            wishes.addAll(planning.aheadOfDemand(record));
+            wishes.addAll(selector.aheadOfDemand(record));
         }
         for (Wish wish : wishes) {
             if (underWay + planned < SPLITS_MAX
                     && !rests(wish.parent())
                     && plan(wish).isPresent()) {
                 planned++;
-                tenure.records().submit(new PlanTask(wish));
+                context.tasks().submit(new PlanTask(wish));
             }
         }
     }
 
     /** One that has none holds up no other. */
     private boolean hasLeader(PlannedSplit split) {
-        return tenure.routes()
+        return context.routes()
                 .find(split.parent())
-                .filter(route -> !tenure.feed().isAway(route.leader()))
+                .filter(route -> !context.failures().isAway(route.leader()))
                 .isPresent();
     }
 
     private boolean rests(GroupId group) {
         Declined last = declined.get(group);
-        return last != null && tenure.nowNanos() - last.atNanos() < REST_NANOS;
+        return last != null && context.nowNanos() - last.atNanos() < REST_NANOS;
     }
 
     private Optional<PlannedSplit> plan(Wish wish) {
-        GroupId child = wish.parent().inSameShardFrom(tenure.records().counters().nextGroup());
-        return tenure.records()
+        GroupId child = wish.parent().inSameShardFrom(context.records().counters().nextGroup());
+        return context.tables()
                 .find(wish.table())
-                .flatMap(record -> planning.plan(wish, record, child));
+                .flatMap(record -> selector.plan(wish, record, child));
     }
 
     private void ask(TableRecord record, PlannedSplit split) {
@@ -165,10 +170,10 @@ final class Splitting {
                                         record.streams().stream()
                                                 .flatMap(stream -> stream.openShard(place).stream())
                                                 .findAny()));
-        tenure.routes()
+        context.routes()
                 .find(split.parent())
                 .ifPresent(route ->
-                        tenure.send(
+                        context.send(
                                 Address.storage(route.leader()),
                                 new SplitPartition(
                                         split.parent(),
@@ -181,9 +186,9 @@ final class Splitting {
     void told(NodeId node, SplitMessage message) {
         switch (message) {
             case SplitMessage.FindingsTold(var told) ->
-                    told.forEach(finding -> findings.take(node, finding, tenure.nowNanos()));
+                    told.forEach(finding -> findings.take(node, finding, context.nowNanos()));
             case SplitDecided answer ->
-                    tenure.records()
+                    context.tables()
                             .tableOf(answer.group())
                             .ifPresent(table -> note(table, answer));
             case SplitPartition _, SplitMessage.HostChild _ ->
@@ -193,11 +198,11 @@ final class Splitting {
 
     private void note(TableId table, SplitDecided answer) {
         Optional<PlannedSplit> open =
-                tenure.records().find(table).flatMap(record -> planOf(answer, record));
+                context.tables().find(table).flatMap(record -> planOf(answer, record));
         if (open.isEmpty() || !noting.add(answer.child())) {
             return;
         }
-        tenure.change(
+        context.change(
                 table,
                 record ->
                         planOf(answer, record)
@@ -205,22 +210,22 @@ final class Splitting {
                                         answer.lsn() == 0
                                                 ? record.without(split)
                                                 : record.split(
-                                                        split, answer.lsn(), tenure.wallMillis())),
+                                                        split, answer.lsn(), context.wallMillis())),
                 () -> noting.remove(answer.child()));
         if (answer.lsn() != 0) {
             findings.forget(answer.group());
             declined.remove(answer.group());
-            tenure.descriptions().halve(answer.group(), answer.child(), tenure.nowNanos());
-            tenure.journal()
+            context.descriptions().halve(answer.group(), answer.child(), context.nowNanos());
+            context.journal()
                     .noteGroup(answer.group(), "the partition is split for " + open.get().reason());
             return;
         }
         if (!answer.obstacle().isEmpty() && !answer.obstacle().equals(obstacle(answer.group()))) {
-            tenure.journal()
+            context.journal()
                     .noteGroup(
                             answer.group(), "the partition is not split yet: " + answer.obstacle());
         }
-        declined.put(answer.group(), new Declined(answer.obstacle(), tenure.nowNanos()));
+        declined.put(answer.group(), new Declined(answer.obstacle(), context.nowNanos()));
     }
 
     private static Optional<PlannedSplit> planOf(SplitDecided answer, TableRecord record) {
@@ -230,7 +235,7 @@ final class Splitting {
     }
 
     /** Gives the child an identifier, and stores the plan. What fails is wanted again later. */
-    private final class PlanTask implements TableRecords.Task {
+    private final class PlanTask implements TaskQueue.Task {
         private final Wish wish;
 
         PlanTask(Wish wish) {
@@ -239,7 +244,7 @@ final class Splitting {
 
         @Override
         public void start() {
-            TableRecords records = tenure.records();
+            ClusterRecords records = context.records();
             Optional<PlannedSplit> split = plan(wish);
             if (split.isEmpty()) {
                 end();
@@ -248,17 +253,17 @@ final class Splitting {
             int given =
                     Math.toIntExact(
                             split.get().child().value() + 1 - records.counters().nextGroup());
-            records.write(
+            records.allocate(
                     records.counters().after(0, given),
                     commit -> ifDone(commit, () -> store(split.get())));
         }
 
         private void store(PlannedSplit split) {
-            TableRecord before = tenure.records().find(wish.table()).orElseThrow();
+            TableRecord before = context.tables().find(wish.table()).orElseThrow();
             TableRecord after =
                     before.withSplits(
                             Stream.concat(before.splits().stream(), Stream.of(split)).toList());
-            tenure.records()
+            context.tables()
                     .replace(
                             before,
                             after,
@@ -266,26 +271,23 @@ final class Splitting {
                                     ifDone(
                                             commit,
                                             () -> {
-                                                tenure.changed(after);
+                                                context.changed(after);
                                                 ask(after, split);
                                                 end();
                                             }));
         }
 
-        private void ifDone(TableRecords.Commit commit, Runnable then) {
-            if (commit == TableRecords.Commit.DONE) {
+        private void ifDone(Commit commit, Runnable then) {
+            if (commit == Commit.DONE) {
                 then.run();
             } else {
-                tenure.reload(this::end);
+                context.reload(this::end);
             }
         }
 
         private void end() {
             planned--;
-            tenure.records().finished();
+            context.tasks().finished();
         }
-
-        @Override
-        public void abandon() {}
     }
 }

@@ -28,7 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class SplittingTest {
+class SplitCoordinatorTest {
     private final SmallWorld world = new SmallWorld(1);
 
     /** Has a split planned, and made by its parent; auto-admin has not heard of that. */

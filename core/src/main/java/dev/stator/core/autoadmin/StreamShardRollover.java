@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  * no end yet. A partition is asked to end the shard that the record has as its last one: so it is
  * one shard ahead of the record at most, whatever is lost on the way.
  */
-final class ShardRollOver {
-    /** For how long a shard is open in the service, as far as one can see. */
-    static final long MILLIS = TimeUnit.HOURS.toMillis(4);
+final class StreamShardRollover {
+    private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Partitions that are asked at a time; the others have their turn afterwards. */
     static final int ASKED_MAX = 100;
@@ -45,7 +44,7 @@ final class ShardRollOver {
     /** Shards that are to live for a short time may become so much older, as a part of it. */
     private static final int LOOKS_PER_SHARD = 10;
 
-    private final Tenure tenure;
+    private final AdminContext context;
     private final long shardMillis;
     private final NavigableMap<GroupId, Ending> endings = new TreeMap<>();
 
@@ -69,24 +68,24 @@ final class ShardRollOver {
         }
     }
 
-    ShardRollOver(Tenure tenure) {
-        this.tenure = tenure;
-        this.shardMillis = tenure.periods().streams().shardMillis();
-        this.lookAtNanos = tenure.nowNanos();
-        this.askAtNanos = tenure.nowNanos();
+    StreamShardRollover(AdminContext context) {
+        this.context = context;
+        this.shardMillis = context.periods().streams().shardMillis();
+        this.lookAtNanos = context.nowNanos();
+        this.askAtNanos = context.nowNanos();
     }
 
     /** To be called with every tick, once all tables are known. */
     void advance() {
-        long now = tenure.nowNanos();
-        if (lookAtNanos - now <= 0 && tenure.records().level() >= FeatureLevel.NODES_JOIN) {
+        long now = context.nowNanos();
+        if (lookAtNanos - now <= 0 && context.records().level() >= FeatureLevel.NODES_JOIN) {
             long everyMillis = Math.min(LOOK_EVERY_MILLIS_MAX, shardMillis / LOOKS_PER_SHARD);
             lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(everyMillis);
             endings.values().removeIf(ending -> ending.next == null);
-            tenure.records().all().forEach(this::findOld);
+            context.tables().all().forEach(this::findOld);
         }
         if (askAtNanos - now <= 0 && !endings.isEmpty()) {
-            askAtNanos = now + TableDefining.ASK_AGAIN_NANOS;
+            askAtNanos = now + ASK_AGAIN_NANOS;
             endings.forEach(this::ask);
         }
     }
@@ -100,7 +99,7 @@ final class ShardRollOver {
         }
         for (int i = 0; i < stream.bounds().size() && endings.size() < ASKED_MAX; i++) {
             ShardLine line = stream.bounds().get(i);
-            boolean isOld = tenure.wallMillis() - line.last().atMillis() >= shardMillis;
+            boolean isOld = context.wallMillis() - line.last().atMillis() >= shardMillis;
             if (isOld && line.openings().size() < SHARDS_MAX) {
                 GroupId group = new GroupId(record.table().partitions().get(i).groupId());
                 StreamBounds shard =
@@ -114,13 +113,13 @@ final class ShardRollOver {
         if (ending.next != null) {
             return;
         }
-        tenure.routes()
+        context.routes()
                 .find(group)
                 .ifPresent(route ->
-                        tenure.send(
+                        context.send(
                                 Address.storage(route.leader()),
                                 new EndShard(
-                                        tenure.newCallId(),
+                                        context.newCallId(),
                                         group,
                                         ending.shard.label(),
                                         ending.shard.sinceLsn())));
@@ -153,11 +152,11 @@ final class ShardRollOver {
         }
         noting = true;
         NavigableMap<GroupId, StreamBounds> noted = toldOf(next.get());
-        tenure.change(
+        context.change(
                 next.get(),
                 record -> {
                     noted.putAll(toldOf(record.id())); // What came while others had their turn.
-                    return record.withShards(noted, tenure.wallMillis());
+                    return record.withShards(noted, context.wallMillis());
                 },
                 () -> {
                     noting = false;

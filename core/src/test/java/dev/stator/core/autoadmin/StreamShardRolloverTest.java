@@ -32,13 +32,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards that become old. */
-class ShardRollOverTest {
+class StreamShardRolloverTest {
     private static final String TABLE = "orders";
     private static final String LABEL = "2001-01-01T00:00:00.000";
     private static final int SHARD_MILLIS = 20_000;
     private static final int RETENTION_MILLIS = 200_000;
-    private static final AutoAdmin.StreamPeriods PERIODS =
-            new AutoAdmin.StreamPeriods(RETENTION_MILLIS, SHARD_MILLIS);
+    private static final StreamPeriods PERIODS = new StreamPeriods(RETENTION_MILLIS, SHARD_MILLIS);
 
     /** Until a shard is seen to be old, and its end is known. */
     private static final int LATE_MILLIS = SHARD_MILLIS / 5;
@@ -168,13 +167,13 @@ class ShardRollOverTest {
 
     @Test
     void aPartitionHasABoundedNumberOfShards() {
-        SmallWorld hasty = new SmallWorld(1, new AutoAdmin.StreamPeriods(100_000_000, 1_000));
+        SmallWorld hasty = new SmallWorld(1, new StreamPeriods(100_000_000, 1_000));
         hasty.lead(NODE_A);
         hasty.run(500);
         hasty.ask(creation(TABLE));
-        hasty.run(2_000 * ShardRollOver.SHARDS_MAX);
+        hasty.run(2_000 * StreamShardRollover.SHARDS_MAX);
         assertThat(described(hasty).bounds())
-                .allMatch(line -> line.openings().size() == ShardRollOver.SHARDS_MAX);
+                .allMatch(line -> line.openings().size() == StreamShardRollover.SHARDS_MAX);
     }
 
     private Stream<GroupId> askedToEnd() {
@@ -205,12 +204,12 @@ class ShardRollOverTest {
     @Test
     void manyPartitionsTakeTurns() {
         begin();
-        while (world.host(NODE_A).held.size() <= ShardRollOver.ASKED_MAX) {
+        while (world.host(NODE_A).held.size() <= StreamShardRollover.ASKED_MAX) {
             world.ask(creation("more" + world.store.tables().size()));
         }
         world.isLost = sent -> sent.message() instanceof EndShard;
         world.run(SHARD_MILLIS + LATE_MILLIS);
-        assertThat(askedToEnd()).hasSize(ShardRollOver.ASKED_MAX);
+        assertThat(askedToEnd()).hasSize(StreamShardRollover.ASKED_MAX);
 
         world.isLost = _ -> false;
         world.run(2 * LATE_MILLIS);

@@ -21,22 +21,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Which partitions are to be split, and where. */
-final class SplitPlanning {
+final class SplitSelector {
     /** A split, before its child has an identifier. */
     record Wish(TableId table, GroupId parent, PlacementKey key, String reason) {}
 
     /** Of all indexes of a table: they are named in one entry of each of its partitions' logs. */
     static final int INDEX_PARTITIONS_MAX = 1_024;
 
-    private final Tenure tenure;
+    private final AdminContext context;
 
-    SplitPlanning(Tenure tenure) {
-        this.tenure = tenure;
+    SplitSelector(AdminContext context) {
+        this.context = context;
     }
 
     Optional<Wish> of(Finding finding) {
         String reason = finding.verdict() == Verdict.SPLIT_FOR_SIZE ? "its size" : "its heat";
-        return tenure.records()
+        return context.tables()
                 .tableOf(finding.group())
                 .flatMap(table ->
                         finding.key().map(key -> new Wish(table, finding.group(), key, reason)));
@@ -68,7 +68,7 @@ final class SplitPlanning {
                 || record.splits().stream().anyMatch(split -> split.placeIn(partitions) >= 0)) {
             return List.of();
         }
-        long widest = partitions.stream().mapToLong(SplitPlanning::halfWidth).max().orElse(0);
+        long widest = partitions.stream().mapToLong(SplitSelector::halfWidth).max().orElse(0);
         return partitions.stream()
                 .filter(partition -> halfWidth(partition) > widest / 4 * 3)
                 .limit(lacking)
@@ -94,11 +94,11 @@ final class SplitPlanning {
         boolean isSettled =
                 record.status() == TableStatus.ACTIVE
                         && record.isDefined()
-                        && IndexWork.changing(record).isEmpty()
+                        && record.changingIndex().isEmpty()
                         && record.splits().stream()
                                 .noneMatch(split -> split.parent().equals(wish.parent()))
                         && partitions.size() + record.splits().size()
-                                < tenure.host().partitionsMax();
+                                < context.host().partitionsMax();
         List<PartitionDescriptor> own = record.table().partitions();
         boolean hasRoom =
                 partitions.size() - own.size() + record.splits().size() < INDEX_PARTITIONS_MAX
@@ -111,7 +111,7 @@ final class SplitPlanning {
                                 partition.groupId() == wish.parent().value()
                                         && partition.range().contains(wish.key())
                                         && !partition.range().from().equals(wish.key()));
-        return tenure.routes()
+        return context.routes()
                 .find(wish.parent())
                 .filter(route ->
                         isSettled
@@ -130,7 +130,7 @@ final class SplitPlanning {
 
     private boolean isThere(Member member, GroupRoute route, TableRecord record) {
         return member.role() == Member.Role.STORAGE
-                && !tenure.feed().isAway(member.node())
+                && !context.failures().isAway(member.node())
                 && !record.unhosted().contains(new GroupReplica(route.group(), member.node()));
     }
 
@@ -138,7 +138,7 @@ final class SplitPlanning {
     private NodeId leastLeading(GroupRoute parent, TableRecord record) {
         Map<NodeId, Integer> leads = new HashMap<>();
         for (PartitionDescriptor partition : record.table().allPartitions()) {
-            tenure.routes()
+            context.routes()
                     .find(new GroupId(partition.groupId()))
                     .ifPresent(route -> leads.merge(route.leader(), 1, Integer::sum));
         }
