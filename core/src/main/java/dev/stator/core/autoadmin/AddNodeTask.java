@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Adds a node to the cluster, or notes what has become of one that belongs to it. */
+/** Adds a node to the cluster, or updates the address, roles or rack of a node that is in it. */
 final class AddNodeTask extends NodesTask {
     private final ClusterNode added;
 
@@ -65,7 +65,10 @@ final class AddNodeTask extends NodesTask {
         }
     }
 
-    /** Nothing is lost with the directory of a node that hosts no replicas, once that has ended. */
+    /**
+     * Returns whether the new node may take over the name. That loses nothing if the old node hosts
+     * no replicas and is away.
+     */
     private boolean mayBeReplaced(ClusterNode namesake) {
         return !namesake.roles().hostReplicas()
                 && namesake.zone().equals(added.zone())

@@ -10,12 +10,12 @@ import dev.stator.model.table.TableStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** The errors of the control plane, in the words that clients match on. */
+/** The errors of the control plane. Clients match on the wording of the messages. */
 final class AdminErrors {
-    /** Default quota of the service (developer guide, "Quotas"). */
+    /** The default quota of DynamoDB (developer guide, "Quotas"). */
     static final int MAX_TABLES_PER_ACCOUNT = 2_500;
 
-    /** Default quota of the service (developer guide, "Quotas"). */
+    /** The default quota of DynamoDB (developer guide, "Quotas"). */
     static final int MAX_TABLES_CHANGING = 500;
 
     static final int MAX_ON_DEMAND_SWITCHES_A_DAY = 4;
@@ -87,7 +87,7 @@ final class AdminErrors {
                 "The cluster has no node '" + name + "': 'stator admin nodes' lists its nodes");
     }
 
-    /** No other node has these roles, without which no cluster serves. */
+    /** Returns the refusal to lose the last node with these roles, which every cluster needs. */
     static ApiError onlyOne(String name, List<NodeRole> roles) {
         return new ApiError.Validation(
                 "Node '%s' is the only one with the role %s: start another one with it first"
@@ -110,11 +110,11 @@ final class AdminErrors {
     }
 
     /**
-     * The policy of a table or a stream is not the one that was to be changed.
+     * Returns the error for a policy whose revision is not the one that the request expects.
      *
-     * @param resource such as "table orders"
-     * @param expected what the request says of it
-     * @param present its revision; empty where the resource has none
+     * @param resource the table or stream, such as "table orders"
+     * @param expected the revision that the request names
+     * @param present the stored revision; empty if the resource has no policy
      */
     static ApiError otherPolicy(String resource, String expected, Optional<String> present) {
         String update = "Requested update for policy with revision id " + expected + ", but ";

@@ -9,39 +9,41 @@ import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import java.util.function.Consumer;
 
-/** The process that auto-admin is in. Nothing here may call back. */
+/** The port to the process that runs auto-admin. Its methods must not call auto-admin back. */
 public interface AdminHost {
     /** The default of {@link #partitionsMax}. */
     int PARTITIONS_MAX = 8_192;
 
-    /** Told once of each table whose owner counts on encryption with a key. */
+    /** Called once for each table whose settings name a key for encryption at rest. */
     void keyNamed(TableDescriptor table);
 
-    /** The highest feature level that every node of the cluster offers at present. */
+    /** Returns the highest feature level that every node of the cluster currently offers. */
     default int offeredLevel() {
         return FeatureLevel.HIGHEST;
     }
 
-    /** This level is in force, and no lower one ever again. Told again and again. */
+    /** Called, possibly many times, with the feature level that is in force. It never falls. */
     default void levelInForce(int level) {}
 
-    /** The cluster has these nodes, or had them a moment ago. Told again and again. */
+    /** Called periodically with the list of nodes, which may be slightly out of date. */
     default void nodesKnown(NodeList nodes) {}
 
-    /** Something has become of nodes or groups, for whoever reads the log. */
+    /** Called with the text of each cluster event, for the process's log. */
     default void happened(String event) {}
 
-    /** A group that this node leads has a new leader, or new members. */
+    /** Called when a group that this node leads has a new leader or new members. */
     default void groupChanged(GroupRoute before, GroupRoute after) {}
 
-    /** Of a table and its indexes together; with so many none is split. */
+    /**
+     * Returns the number of partitions, of a table and its indexes together, at which splits stop.
+     */
     default int partitionsMax() {
         return PARTITIONS_MAX;
     }
 
     /**
-     * Over how many shards a new table or index is spread evenly. A child stays in the shard of its
-     * parent, so a table never gets into more of them.
+     * Returns over how many shards (threads) a new table or index is spread evenly. A split's child
+     * stays in the shard of its parent, so a table never spreads further.
      */
     default int shardsOfEachTable() {
         return 1;
@@ -56,7 +58,7 @@ public interface AdminHost {
         reply.accept(FeatureLevel.NO_HEALTH_YET);
     }
 
-    /** How full and how busy this node is. */
+    /** Returns how full and how busy this node is. */
     default NodeUsage usage() {
         return NodeUsage.NONE;
     }

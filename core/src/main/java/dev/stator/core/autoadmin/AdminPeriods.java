@@ -3,22 +3,22 @@ package dev.stator.core.autoadmin;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long things hold.
+ * The periods that auto-admin works with.
  *
- * @param routerCacheNanos for how long a router may go by a table as it was before a change that
- *     every MemDS node knows; zero where these let all routers know
- * @param standInAfterNanos how long a node is away before log replicas stand in for its own
- * @param replaceAfterNanos how long it is away before others get its replicas for good
+ * @param routerCacheNanos how long a router may still use a table's old state after every MemDS
+ *     node knows the new one; zero if MemDS notifies all routers
+ * @param standInAfterNanos how long a node is away before log replicas stand in for its replicas
+ * @param replaceAfterNanos how long a node is away before its replicas move permanently
  */
 public record AdminPeriods(
         long routerCacheNanos,
         StreamPeriods streams,
         long standInAfterNanos,
         long replaceAfterNanos) {
-    /** Longer than most restarts of a process. */
+    /** The default is longer than most restarts of a process. */
     private static final long STAND_IN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Long enough for a restart, and for a machine that is started anew. */
+    /** The default leaves time to reboot a machine. */
     private static final long REPLACE_AFTER_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     public static AdminPeriods of(long routerCacheNanos) {

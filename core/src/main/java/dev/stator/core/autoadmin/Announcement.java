@@ -3,9 +3,8 @@ package dev.stator.core.autoadmin;
 import dev.stator.model.table.TableId;
 
 /**
- * Waits until no router goes by a table as it was before a change: until every MemDS node knows the
- * change, or could not be told for a while, and then for as long as routers may use what they were
- * told before.
+ * Waits until no router uses the old state of a changed table. It first waits until every MemDS
+ * node has confirmed the change or is away, and then until the routers' caches have expired.
  */
 final class Announcement {
     private final AdminContext context;
@@ -13,7 +12,7 @@ final class Announcement {
     private boolean told;
     private long toldNanos;
 
-    /** The change has just been told. */
+    /** Begins the wait. The caller has just published the change to MemDS. */
     Announcement(AdminContext context, TableId table) {
         this.context = context;
         this.table = table;

@@ -29,20 +29,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control plane, one on each node. The one beside the leader of the system group acts; the
- * others say who that is. All that it decides is in the items of the system group before it is
- * done, and is read and written through the replica on its own node only: one that was deposed and
- * does not know it yet can do no harm.
+ * The control plane. Every node runs one auto-admin. The one beside the leader of the system group
+ * acts; the others redirect clients to it. It stores every decision in the system group before it
+ * acts, and it reads and writes only through the replica on its own node. So an auto-admin that was
+ * deposed without knowing it can do no harm.
  *
  * <pre>
- * IDLE      another one leads; knows who, and listens who leads the groups
- * LEADING   a {@link Tenure}: reads all tables, then takes changes and completes what is unfinished
+ * IDLE      another node leads; this one only collects the reports of the groups' leaders
+ * LEADING   a {@link Tenure} reads all records, takes changes and resumes unfinished work
  * </pre>
  *
- * Owned by one thread. All times are of one clock that does not go back.
+ * One thread owns it. All times in nanoseconds come from one monotonic clock.
  */
 public final class AutoAdmin {
-    /** For so long a tenure outlasts its leadership to hear what became of a client's change. */
+    /** How long a tenure outlasts its leadership to learn the outcome of a client's write. */
     private static final long LAST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Address self;
@@ -57,11 +57,11 @@ public final class AutoAdmin {
     private final Consumer<Envelope> send;
     private @Nullable Tenure tenure;
 
-    /** Since when the tenure is without its leadership. */
+    /** When the tenure lost its leadership; empty while it leads. */
     private OptionalLong deposedAtNanos = OptionalLong.empty();
 
     /**
-     * @param founders the nodes that the cluster began with
+     * @param founders the nodes that formed the cluster
      */
     public AutoAdmin(
             Address self,
@@ -86,9 +86,9 @@ public final class AutoAdmin {
     }
 
     /**
-     * The replica of the system group on this node came to lead, or leads no more.
+     * Called when this node's replica of the system group gains or loses the leadership.
      *
-     * @param ballotRound in which it leads
+     * @param ballotRound the round of the ballot in which it leads
      */
     public void systemLeadership(
             long ballotRound, boolean leading, long nowNanos, long wallMillis) {
@@ -109,7 +109,8 @@ public final class AutoAdmin {
     }
 
     /**
-     * A leader that hands over has committed or refused each write, and the answer is on its way.
+     * Ends a deposed tenure unless a client waits for a write. A leader that hands over has
+     * committed or refused every write, so that answer arrives soon.
      */
     private void endIfDeposed() {
         Tenure present = tenure;
@@ -127,7 +128,7 @@ public final class AutoAdmin {
         present.end();
     }
 
-    /** A message for auto-admin arrived. */
+    /** Handles a message for auto-admin. */
     public void receive(Envelope envelope, long nowNanos, long wallMillis) {
         begin(nowNanos, wallMillis);
         switch (envelope.message()) {
@@ -159,8 +160,8 @@ public final class AutoAdmin {
     }
 
     /**
-     * A push to MemDS did not arrive, as the node does not run: what it knew is gone with it. Not
-     * to be called of a node that is only out of reach.
+     * Called when a push to MemDS has failed because the node's process does not run, so that its
+     * MemDS has lost all state. It must not be called for a node that is only unreachable.
      */
     public void stopped(NodeId node, long nowNanos, long wallMillis) {
         begin(nowNanos, wallMillis);
@@ -170,7 +171,7 @@ public final class AutoAdmin {
         finish();
     }
 
-    /** Time passed. To be called about every 50 ms. */
+    /** Advances the time. The host calls it about every 50 ms. */
     public void tick(long nowNanos, long wallMillis) {
         begin(nowNanos, wallMillis);
         answers.expire(nowNanos);
@@ -231,7 +232,7 @@ public final class AutoAdmin {
         }
     }
 
-    /** Who waits for an answer. */
+    /** Sends the answer to the sender of a call. */
     private final class Caller implements Consumer<AdminResponse> {
         private final Address address;
         private final long callId;
@@ -247,12 +248,12 @@ public final class AutoAdmin {
         }
     }
 
-    /** Whether it only keeps MemDS up to date, or does not act. */
+    /** Returns whether this auto-admin is idle, or leads and has no change in progress. */
     public boolean isQuiet() {
         return tenure == null || tenure.isQuiet();
     }
 
-    /** Whether this one acts. */
+    /** Returns whether this auto-admin has a tenure. */
     public boolean isLeading() {
         return tenure != null;
     }

@@ -16,21 +16,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Chooses replicas that move within their zone although their nodes stay: off a full disk, else
- * from a node that has many to one that has few.
+ * Chooses replicas to move between healthy nodes of one zone: first off a full disk, otherwise from
+ * a node with many replicas to a node with few.
  *
- * <p>No move undoes another. One for numbers makes them more even, and leaves no disk nearly full
- * that is fuller than the one it relieves. One for space goes only where room is left, and the node
- * that it relieves gets nothing for a while. Load delays moves and causes none.
+ * <p>No move undoes another. A move for balance makes the counts more even, and never leaves the
+ * target nearly full and fuller than the source. A move for space goes only to a node with room,
+ * and its source receives no replica for a while. A busy node delays moves but causes none.
  */
 final class Balancing {
-    /** Between two moves off one full disk: a store gives room back only when it compacts. */
+    /** The pause between two moves off one full disk. A store frees space only when it compacts. */
     static final long SHED_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** For so long after such a move the node gets no replica for the sake of numbers. */
+    /** After a move for space, the source receives no replica for balance for this long. */
     static final long REST_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    /** Pairs of nodes for which all groups are gone through at one look. */
+    /** How many pairs of nodes one plan examines. Each pair costs a pass over all groups. */
     private static final int PAIRS_MAX = 8;
 
     private final Map<NodeId, Long> shedAtNanos = new HashMap<>();
@@ -38,10 +38,12 @@ final class Balancing {
     /**
      * A group as its leader has reported it.
      *
-     * @param sizeBytes of its items, as far as they are counted
+     * @param sizeBytes the size of its items when they were last counted
      */
     record Group(GroupId id, List<Member> members, long sizeBytes) {
-        /** Not where the other is a member already, or somebody is awaited. */
+        /**
+         * Returns whether the source is a member, the target is not, and all members store items.
+         */
         boolean mayMove(NodeId from, NodeId to) {
             return members.stream().anyMatch(member -> member.node().equals(from))
                     && members.stream()
@@ -51,7 +53,7 @@ final class Balancing {
         }
     }
 
-    /** One replica goes to another node. */
+    /** The move of one replica to another node. */
     record Move(Group group, NodeId from, NodeId to, boolean isForSpace) {
         List<Member> members() {
             return group.members().stream()
@@ -61,10 +63,10 @@ final class Balancing {
         }
     }
 
-    /** What is known at one look. */
+    /** The state of the cluster on which one plan is based. */
     record View(Succession.Nodes nodes, Headroom headroom, Load load, List<Group> groups) {}
 
-    /** The next moves, to be made together; the view's load is used up. */
+    /** Returns the next moves, which may run together. It counts them into the view's load. */
     List<Move> plan(View view, long nowNanos) {
         shedAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= REST_NANOS);
         List<ClusterNode> settled = settled(view);
@@ -74,8 +76,9 @@ final class Balancing {
     }
 
     /**
-     * The nodes that may give and take, those with the fewest replicas first. None of a zone where
-     * a node is away with its replicas: the numbers there change again when it is back or replaced.
+     * Returns the nodes that may give and receive replicas, those with the fewest first. It leaves
+     * out every zone in which a node with replicas is away, because the counts there change again
+     * when that node returns or is replaced.
      */
     private static List<ClusterNode> settled(View view) {
         List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, view.nodes().all());
@@ -158,13 +161,13 @@ final class Balancing {
             return load.of(from) - load.of(to);
         }
 
-        /** Whether one replica less on the one, and more on the other, makes them more even. */
+        /** Returns whether moving one replica would make the two counts more even. */
         boolean isUneven(Load load) {
             return gap(load) > 1;
         }
     }
 
-    /** In the order of the nodes that take. */
+    /** Returns all pairs within a zone, in the order of their targets. */
     private static Stream<Pair> pairs(List<ClusterNode> nodes) {
         return nodes.stream()
                 .flatMap(to ->

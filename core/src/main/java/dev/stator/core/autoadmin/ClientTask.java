@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A change that a client asked for: decided when its turn comes, on the tables as they are then,
- * and again where they turn out to be others than this auto-admin thought.
+ * A change that a client has requested. The task decides on the records as they are when its turn
+ * comes. If its write meets a conflict, it reloads the records and decides again.
  */
 abstract class ClientTask implements TaskQueue.Task {
     /**
-     * How long a change waits for its turn. Far enough below the deadline of a router for the
-     * change to be written before that, or for the client to learn that nothing was done.
+     * How long a change may wait for its turn. This is far enough below a router's deadline that
+     * the client learns in time whether the change was written.
      */
     static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
@@ -48,9 +48,9 @@ abstract class ClientTask implements TaskQueue.Task {
     }
 
     /**
-     * From now on it is not certain that nothing was done.
+     * Marks the point from which the change may have taken effect.
      *
-     * @return false where whoever asked was told meanwhile that nothing was: then this task is over
+     * @return false if the client was already told that nothing was done; the task has then ended
      */
     boolean beginWriting() {
         if (answered) {
@@ -73,8 +73,8 @@ abstract class ClientTask implements TaskQueue.Task {
     }
 
     /**
-     * Ends where nothing was written. What the answer goes by is what this auto-admin remembers, so
-     * it is given only once it is certain that it still leads, and else another one is to be asked.
+     * Ends a task that has written nothing. The answer rests on records in memory, so it is sent
+     * only after the leadership is confirmed; otherwise the client is sent to another auto-admin.
      */
     void endUnchanged(AdminResponse response) {
         records()
@@ -95,7 +95,7 @@ abstract class ClientTask implements TaskQueue.Task {
         }
     }
 
-    /** Ends with the record that was written, or decides anew. */
+    /** Ends the task if the record was committed; otherwise acts as {@link #notCommitted}. */
     void committed(Commit commit, TableRecord record) {
         committed(commit, record, record.table());
     }
@@ -115,7 +115,7 @@ abstract class ClientTask implements TaskQueue.Task {
         }
     }
 
-    /** Decides anew, or ends, as a write that was not done demands. */
+    /** Reloads and decides again after a conflict; ends the task after any other failure. */
     void notCommitted(Commit commit) {
         switch (commit) {
             case CONFLICT -> {

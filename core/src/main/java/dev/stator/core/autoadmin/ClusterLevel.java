@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 /**
  * The feature level that is in force, as the system group holds it.
  *
- * @param namedSinceMillis from when on sequence numbers name their shard, since 1970; empty below
- *     {@link FeatureLevel#NAMED_NUMBERS}. Every shard that was opened below that level is older
+ * @param namedSinceMillis the time, since 1970, from which sequence numbers name their stream
+ *     shard; empty below {@link FeatureLevel#NAMED_NUMBERS}. Every stream shard that was opened
+ *     below that level is older
  */
 record ClusterLevel(int number, OptionalLong namedSinceMillis) {
     static final ClusterLevel FIRST = new ClusterLevel(FeatureLevel.FIRST, OptionalLong.empty());

@@ -14,29 +14,29 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Chooses a leadership or a replica that leaves a hot node.
+ * Chooses a leadership or a replica to move off a hot node.
  *
- * <p>A node's heat is that of the groups whose first member it is, and half of the writes of the
- * others that it has. A move goes to a node that has a fifth less at least, and leaves both below
- * what the hotter one had; so no move undoes another. A leadership goes before a replica, since it
- * needs no copy.
+ * <p>A node's heat is the heat of the groups whose first member it is, plus half of the write heat
+ * of its other groups. A move goes to a node with at least a fifth less heat, and leaves both nodes
+ * below the source's former heat, so no move undoes another. Moving a leadership is preferred,
+ * because it copies nothing.
  */
 final class Cooling {
-    /** Between two moves: the next reports are to tell of the last one. */
+    /** The pause between two moves, so that the next reports show the effect of the last one. */
     static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    /** No node with less gives anything away: what one partition is to serve. */
+    /** A node with less heat gives nothing away. It is the load that one partition should serve. */
     static final long HOT_LOAD = InitialPartitions.READ_UNITS_EACH;
 
     private static final int GAP_PART = 5;
 
-    /** What a move takes off the hotter of its nodes at least. */
+    /** A move must lower the heat of the hotter of its two nodes by at least this much. */
     private static final long GAIN_MIN = HOT_LOAD / 20;
 
-    /** Of the hottest nodes, those that are looked at. */
+    /** How many of the hottest nodes one plan examines. */
     private static final int NODES_MAX = 6;
 
-    /** A group with its requests. */
+    /** A group with its heat. */
     record Group(GroupId id, List<Member> members, long sizeBytes, Finding heat) {
         private long loadOn(NodeId node) {
             if (members.getFirst().node().equals(node)) {
@@ -55,7 +55,7 @@ final class Cooling {
     }
 
     /**
-     * @param group with the members that it is to have
+     * @param group the group with the members that it has after the move
      */
     record Move(Group group, NodeId from, NodeId to, boolean copies) {}
 
@@ -65,8 +65,8 @@ final class Cooling {
     private final Map<NodeId, Long> loads = new HashMap<>();
 
     /**
-     * @param nodes that store items, are there, and stay
-     * @param groups that have requests
+     * @param nodes the storage nodes that are neither away nor drained
+     * @param groups the groups that have had requests recently
      */
     Cooling(List<ClusterNode> nodes, Headroom headroom, List<Group> groups) {
         this.nodes = nodes;

@@ -3,19 +3,19 @@ package dev.stator.core.autoadmin;
 import dev.stator.replication.GroupId;
 
 /**
- * The next identifiers that were never given.
+ * The lowest identifiers of tables and groups that were never allocated.
  *
- * @param version rises with every change; zero as long as nothing was written
+ * @param version rises with every change; zero until the first write
  */
 record Counters(long nextTable, long nextGroup, long version) {
     static final Counters FIRST = new Counters(1, GroupId.SYSTEM.value() + 1, 0);
 
-    /** After identifiers were given to so many tables or indexes, and to so many groups. */
+    /** Returns the counters after allocating so many tables or indexes, and so many groups. */
     Counters after(int tables, int groups) {
         return new Counters(nextTable + tables, nextGroup + groups, version + 1);
     }
 
-    /** Whether these may be given as far as the others say that they were. */
+    /** Returns whether neither counter is above its counterpart in the others. */
     boolean areWithin(Counters others) {
         return nextTable <= others.nextTable && nextGroup <= others.nextGroup;
     }

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Creates a table: takes identifiers for it and its groups, which are gone if it comes to nothing,
- * and then writes its record, with the first members of every group (API reference, CreateTable).
+ * Creates a table (API reference, CreateTable). It allocates identifiers for the table and its
+ * groups, and then writes the table's record with the first members of every group. The identifiers
+ * of a failed creation are never used again.
  */
 final class CreateTask extends TableTask {
     private final TableDescriptor wanted;

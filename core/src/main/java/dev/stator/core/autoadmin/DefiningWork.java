@@ -6,9 +6,9 @@ import dev.stator.model.table.TableId;
 import java.util.Optional;
 
 /**
- * Tells the partitions of a table that its stream was enabled or disabled, or that its items expire
- * in another way, until all know. Where it is about the stream, the table is UPDATING meanwhile,
- * and {@link UpdateWork} makes it ACTIVE afterwards.
+ * Sends a table's changed definition, such as its stream or time to live, to its partitions until
+ * all have confirmed it. During a change of the stream the table is UPDATING, and {@link
+ * UpdateWork} makes it ACTIVE afterwards.
  */
 final class DefiningWork implements Work {
     private final AdminContext context;
@@ -24,14 +24,14 @@ final class DefiningWork implements Work {
         this.defining = new TableDefining(context, record);
     }
 
-    /** The work for a table of which a partition may not know the present settings. */
+    /** Returns the work if a partition may not know the table's current definition. */
     static Optional<Work> of(AdminContext context, TableRecord record) {
         return record.isDefined()
                 ? Optional.empty()
                 : Optional.of(new DefiningWork(context, record));
     }
 
-    /** What else changes about the table meanwhile is no matter of its partitions. */
+    /** Ignores changes of the record that leave the definition as it is. */
     @Override
     public boolean isFor(TableRecord record) {
         return !record.isDefined() && record.definition().equals(definition);

@@ -8,7 +8,7 @@ import dev.stator.model.table.TableStatus;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Begins to delete a table that is not busy with anything else (API reference, DeleteTable). */
+/** Marks a table as DELETING unless another change is in progress (API reference, DeleteTable). */
 final class DeleteTask extends TableTask {
     private final DeleteTable request;
 

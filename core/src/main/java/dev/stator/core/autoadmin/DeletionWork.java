@@ -11,14 +11,13 @@ import java.util.concurrent.TimeUnit;
  * Removes a table that is DELETING, with its indexes.
  *
  * <pre>
- * TELLING   it is announced that the table takes no requests, until no router goes by it any more
- * ENDING    the partitions are told that the table's stream ended, if it was enabled: it holds all
- *           that routers were still told was written. One that has no leader for long, though its
- *           nodes are there, is not waited for
- * DROPPING  nodes are asked to drop their replicas. Enough: all have; or, after a while, so many
- *           of each group that the rest is no quorum
- * REMOVING  the table's item is removed; where it had streams that may still be read, it is kept
- *           as one of a dropped table
+ * TELLING   MemDS is told that the table is gone, until no router uses it
+ * ENDING    if the table has an enabled stream, its partitions are told to end it, so that the
+ *           stream holds every acknowledged write. A partition that stays without a leader
+ *           although its nodes are up is skipped
+ * DROPPING  nodes are asked to drop their replicas, until all have done so or, after a while,
+ *           no group has a quorum left
+ * REMOVING  the table's record is removed; a table with readable streams becomes a dropped table
  * </pre>
  */
 final class DeletionWork implements Work {
@@ -29,7 +28,9 @@ final class DeletionWork implements Work {
         REMOVING
     }
 
-    /** How long a partition is waited for that has the nodes for a leader, and none. */
+    /**
+     * How long the deletion waits for a partition that has a quorum of live nodes but no leader.
+     */
     static final long LEADERLESS_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final AdminContext context;
@@ -96,7 +97,7 @@ final class DeletionWork implements Work {
             phase = Phase.DROPPING;
             dropping =
                     new ReplicaDropping(
-                            context, record.get().replicas()); // It may have been split.
+                            context, record.get().replicas()); // A split may have added groups.
             return;
         }
         defining.ask();

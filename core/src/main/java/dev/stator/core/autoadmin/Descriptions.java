@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
 
-/** What auto-admin tells of tables: what is stored of them, and what was last counted in them. */
+/** Describes tables: their stored descriptors, with the latest counts of items and bytes. */
 final class Descriptions {
     private final KnownReports<GroupContents> reports;
 
@@ -40,7 +40,9 @@ final class Descriptions {
         return new TableContents(sum(table.partitions()), indexes);
     }
 
-    /** Until both are counted, a partition and its child have half of what the parent had. */
+    /**
+     * Gives a split's parent and child half of the parent's counts each, until both are counted.
+     */
     void halve(GroupId parent, GroupId child, long nowNanos) {
         reports.find(parent)
                 .filter(_ -> reports.find(child).isEmpty())
@@ -58,7 +60,7 @@ final class Descriptions {
         return new GroupContents(group, round, half.apply(whole.items()), indexes);
     }
 
-    /** Of the items of a partition; zero until they are counted. */
+    /** Returns the size of a partition's items; zero until they are counted. */
     long sizeBytes(PartitionDescriptor partition) {
         return sum(List.of(partition)).sizeBytes();
     }

@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Notes of a node that it is to lose its replicas to others, or no more. A node that runs is
- * drained only while a successor answers. A dead one needs none: a replaced disk waits for it until
- * it is drained, and the node of that disk may be its only successor.
+ * Marks a node as drained, so that its replicas move to other nodes, or removes that mark. A live
+ * node is drained only while a successor answers. A dead node needs no successor: a node with a
+ * replaced disk waits until the dead one is drained, and may itself be its only successor.
  */
 final class DrainTask extends NodesTask {
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A successor has to have answered since this long before the request. */
+    /** A successor must have answered at most this long before the request. */
     private static final long ANSWER_AGE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final DrainNode request;
@@ -65,7 +65,7 @@ final class DrainTask extends NodesTask {
                 || new Occupancy(context()).isVacant(node.node())) {
             write(before, node);
         } else if (hasSuccessor(node, staying.stream().filter(other -> !isAway(other)).toList())) {
-            context().after(LOOK_AGAIN_NANOS, this::start); // It answers soon, or counts as away.
+            context().after(LOOK_AGAIN_NANOS, this::start); // It soon answers or is away.
         } else {
             refuseForAbsent(node, staying.stream().filter(this::isAway).toList());
         }
@@ -84,7 +84,7 @@ final class DrainTask extends NodesTask {
                         .formatted(node.name(), names, node.zone()));
     }
 
-    /** Whether every group finds a node in a zone where it has no other member. */
+    /** Returns whether every group finds a node in a zone where it has no other member. */
     private static boolean hasSuccessor(ClusterNode node, List<ClusterNode> candidates) {
         return candidates.stream().anyMatch(other -> other.zone().equals(node.zone()))
                 || zones(candidates) >= Placement.REPLICAS;
@@ -96,7 +96,9 @@ final class DrainTask extends NodesTask {
 
     private boolean hasAnswered(ClusterNode node) {
         return !isAway(node)
-                && context().failures().hasAnsweredAfter(node.node(), askedNanos - ANSWER_AGE_NANOS_MAX);
+                && context()
+                        .failures()
+                        .hasAnsweredAfter(node.node(), askedNanos - ANSWER_AGE_NANOS_MAX);
     }
 
     private boolean isAway(ClusterNode node) {

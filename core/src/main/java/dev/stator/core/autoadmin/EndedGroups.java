@@ -10,28 +10,29 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 
 /**
- * Which groups have ended: their identifiers were given, no table has them, and no write that names
- * them can still take effect. What has ended stays so, whoever leads later.
+ * Determines which groups have ended. A group has ended if its identifier was allocated, no table
+ * has it, and no write that names it can still take effect. That is final, whichever auto-admin
+ * leads later, for three reasons:
  *
  * <ul>
- *   <li>A later auto-admin gives higher identifiers than those which this one knew as given before
- *       it last proved that it leads.
- *   <li>No write of an earlier one takes effect after this one has read the tables, since the
- *       {@linkplain SystemPartition system group} serves each in its own term only.
- *   <li>A task of this one ends when the outcome of its writes is known. The exception is a
- *       creation, whose groups then count as living until it is found, or the term ends.
+ *   <li>A later auto-admin allocates only identifiers above those that this one knew as allocated
+ *       before it last confirmed its leadership.
+ *   <li>No write of an earlier auto-admin takes effect after this one has read the tables, because
+ *       the {@linkplain SystemPartition system group} serves each auto-admin in its own term only.
+ *   <li>A task of this auto-admin ends when the outcome of its writes is known. The exception is a
+ *       creation, whose groups count as living until its table is found or the term ends.
  * </ul>
  */
 final class EndedGroups {
-    /** Living groups that one slice reaches over. A range takes some three bytes. */
+    /** How many living groups one slice spans. A range takes about three bytes. */
     static final int SLICE_GROUPS = 1_024;
 
     private static final long START = Counters.FIRST.nextGroup();
 
-    /** No task under way was given an identifier below this one. */
+    /** No unfinished task holds a group identifier below this one. */
     private long settled = START;
 
-    /** What that was before the last proof. */
+    /** The value of {@link #settled} before the leadership was last confirmed. */
     private long proven = START;
 
     /** Groups of tables whose creation may yet take effect. */
@@ -39,29 +40,31 @@ final class EndedGroups {
 
     private long next = START;
 
-    /** No task is under way, and the identifiers below this one are given. */
+    /** Called between two tasks, with the lowest group identifier that is not allocated. */
     void settled(long nextGroup) {
         settled = nextGroup;
     }
 
-    /** Returns what is to be run if this auto-admin proves from now on that it leads. */
+    /** Returns the action to run if a read that begins after this call confirms the leadership. */
     Runnable beginProof() {
         long before = settled;
         return () -> proven = Math.max(proven, before);
     }
 
-    /** The write that creates the table was sent, and may yet take effect. */
+    /** Records that the write that creates the table was sent, and may still take effect. */
     void doubt(TableRecord record) {
         record.replicas().forEach(replica -> inDoubt.put(replica.group(), record.id()));
     }
 
-    /** The table is stored. The write that creates it is sent once. */
+    /**
+     * Records that the table is stored. That ends the doubt, because a creation is sent only once.
+     */
     void created(TableId table) {
         inDoubt.values().removeIf(table::equals);
     }
 
     /**
-     * Some of the groups that have ended, and all of them in turn.
+     * Returns the next slice of the ended groups. Successive calls cycle through all of them.
      *
      * @param living the groups of all tables
      */

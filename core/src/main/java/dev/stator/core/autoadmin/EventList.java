@@ -13,17 +13,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What has become of nodes and groups lately, as an item of the system group keeps it.
+ * The recent events of nodes and groups, as one item of the system group holds them.
  *
- * @param version rises with every change; zero where there is no item
+ * @param version rises with every change; zero if there is no item
  */
 record EventList(long version, List<ClusterEvent> events) {
     static final EventList NONE = new EventList(0, List.of());
 
-    /** Some 2,000 events, well within the size of an item; beyond it the oldest go. */
+    /**
+     * The bound holds about 2,000 events and fits an item. Beyond it the oldest events are removed.
+     */
     static final int BYTES_MAX = 256 << 10;
 
-    /** What an event takes besides its text, at most. */
+    /** The most bytes that an event takes besides its text. */
     private static final long EVENT_BYTES = 32;
 
     static final long KEPT_MILLIS = TimeUnit.HOURS.toMillis(24);
@@ -36,8 +38,9 @@ record EventList(long version, List<ClusterEvent> events) {
     }
 
     /**
-     * The next version, with these, and without what is old. It may have some of them already: a
-     * write of unknown outcome counts as a conflict once another auto-admin has written over it.
+     * Returns the next version, with the added events and without expired ones. An added event may
+     * be present already, because a write with an unknown outcome counts as a conflict once another
+     * auto-admin has written over it.
      */
     EventList adding(List<ClusterEvent> added, long nowMillis) {
         List<ClusterEvent> all = new ArrayList<>(events);

@@ -14,14 +14,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** What replicas have told lately of the heat and size of their partitions. */
+/** The recent reports of replicas on the heat and size of their partitions. */
 final class Findings {
-    /** Above the time between two reports of a replica that has requests. */
+    /** How long a finding counts. A replica with requests reports more often than this. */
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(25);
 
     private record Told(Finding finding, long atNanos) {}
 
-    /** Each replica counts the requests that it takes itself. */
+    /** The findings by replica, because each replica counts only the requests that it serves. */
     private final SortedMap<GroupId, SortedMap<NodeId, Told>> heat = new TreeMap<>();
 
     private final SortedMap<GroupId, Finding> wanted = new TreeMap<>();
@@ -36,7 +36,10 @@ final class Findings {
         }
     }
 
-    /** The splits that were wanted since the last call, the hottest first. */
+    /**
+     * Returns the splits requested since the last call, the hottest first, and expires old
+     * findings.
+     */
     List<Finding> takeWanted(long nowNanos) {
         heat.values()
                 .forEach(told ->
@@ -50,12 +53,12 @@ final class Findings {
         return taken;
     }
 
-    /** Those that have had requests lately. */
+    /** Returns the groups that have had requests recently. */
     Set<GroupId> groups() {
         return heat.keySet();
     }
 
-    /** The requests of all replicas of a group, with the verdict of the busiest. */
+    /** Returns the requests of all replicas of a group, with the verdict of the busiest replica. */
     Finding of(GroupId group) {
         List<Finding> all =
                 heat.getOrDefault(group, Collections.emptySortedMap()).values().stream()
@@ -64,7 +67,7 @@ final class Findings {
         return new Finding(
                 group,
                 all.stream().mapToLong(Finding::readsPerSecond).sum(),
-                all.stream().mapToLong(Finding::writesPerSecond).max().orElse(0), // Of one leader.
+                all.stream().mapToLong(Finding::writesPerSecond).max().orElse(0), // Leader only.
                 all.stream()
                         .max(Comparator.comparingLong(Finding::load))
                         .map(Finding::verdict)
@@ -72,7 +75,7 @@ final class Findings {
                 Optional.empty());
     }
 
-    /** The group is another one now. */
+    /** Forgets the findings of a group that was split, since they describe its former range. */
     void forget(GroupId group) {
         heat.remove(group);
         wanted.remove(group);

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Gathers for some seconds the groups to which something happens for one cause. */
+/** Collects for a few seconds the groups that one cause affects, so that they share one event. */
 final class GatheredGroups<C> {
-    /** Long enough for a node that has died to count as away. */
+    /** The period is long enough for a node that has died to count as away. */
     static final long GATHERED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** In the order in which they began. */
+    /** The collections by cause, the oldest first. */
     private final SequencedMap<C, Gathered<C>> gathered = new LinkedHashMap<>();
 
     record Gathered<C>(C cause, long sinceNanos, Set<GroupId> groups) {}
@@ -25,14 +25,14 @@ final class GatheredGroups<C> {
                 .add(group);
     }
 
-    /** All of them, which are forgotten. */
+    /** Removes and returns all collections. */
     List<Gathered<C>> takeAll() {
         List<Gathered<C>> all = List.copyOf(gathered.values());
         gathered.clear();
         return all;
     }
 
-    /** Those that have been gathered for long enough, which are forgotten. */
+    /** Removes and returns the collections whose period is over. */
     List<Gathered<C>> takeDue(long nowNanos) {
         List<Gathered<C>> due = new ArrayList<>();
         while (!gathered.isEmpty()

@@ -73,7 +73,7 @@ final class GroupReader {
     }
 
     /**
-     * @param members as the table's record has them, where no leader has reported
+     * @param members the members in the table's record, used if no leader has reported
      */
     private GroupReport report(GroupId group, String table, List<Member> members) {
         Optional<GroupRoute> route = context.routes().find(group);

@@ -6,30 +6,33 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which nodes have room and time for more replicas, at one moment.
+ * A snapshot of how much disk space and processor time the nodes have left for more replicas.
  *
- * @param usages of the nodes that have told theirs lately; never iterated
- * @param areAsked false below the feature level from which nodes tell them
+ * @param usages the recent reports of the nodes; the map is never iterated
+ * @param areAsked false below the feature level from which nodes report their usage
  */
 record Headroom(Map<NodeId, NodeUsage> usages, boolean areAsked) {
     static final Headroom UNASKED = new Headroom(Map.of(), false);
 
-    /** With less of its disk free a node is nearly full: others get replicas first. */
+    /** A node with less free disk space is nearly full, and other nodes get replicas first. */
     static final int NEARLY_FULL_PERCENT = 15;
 
-    /** With less it is full, and gives replicas away. Between the two nothing moves for space. */
+    /**
+     * A node with less free disk space is full, and gives replicas away. Between the two thresholds
+     * nothing moves for space.
+     */
     static final int FULL_PERCENT = 10;
 
-    /** From this load on others get replicas first. */
+    /** A node with at least this load is busy, and other nodes get replicas first. */
     static final int BUSY_PERCENT = 70;
 
-    /** By so much the free parts of two disks differ that count as equally full. */
+    /** Two disks count as equally full if their free shares differ by at most this much. */
     private static final int SAME_SPACE_PERCENT = 1;
 
-    /** The same of two loads. */
+    /** Two nodes count as equally busy if their loads differ by at most this much. */
     private static final int SAME_LOAD_PERCENT = 10;
 
-    /** What speaks against giving a node a replica, the least first. */
+    /** The reasons against giving a node a replica, the weakest first. */
     enum Strain {
         NONE,
         BUSY,
@@ -41,7 +44,7 @@ record Headroom(Map<NodeId, NodeUsage> usages, boolean areAsked) {
         return Optional.ofNullable(usages.get(node));
     }
 
-    /** Whether the node has told what it was asked. */
+    /** Returns whether the node has reported its usage, or nodes are not asked at all. */
     boolean isKnown(NodeId node) {
         return !areAsked || usages.containsKey(node);
     }
@@ -57,14 +60,15 @@ record Headroom(Map<NodeId, NodeUsage> usages, boolean areAsked) {
         return freePercent(node, 0) < FULL_PERCENT;
     }
 
-    /** Whether a node is not nearly full, even with so much more. */
+    /** Returns whether the node can take so many more bytes without being nearly full. */
     boolean hasRoom(NodeId node, long addedBytes) {
         return freePercent(node, addedBytes) >= NEARLY_FULL_PERCENT;
     }
 
     /**
-     * Whether a node may take so much from another one: it is neither nearly full nor busy, or no
-     * more so than that one. Nodes that share a disk or a processor fill up together.
+     * Returns whether the target may take so many bytes from the source: it is neither nearly full
+     * nor busy, or no more so than the source. Nodes that share a disk or a processor fill up
+     * together.
      */
     boolean mayRelieve(NodeId to, NodeId from, long addedBytes) {
         boolean hasSpace =

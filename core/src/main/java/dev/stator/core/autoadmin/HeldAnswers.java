@@ -8,17 +8,17 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers to changes that are committed and not done yet. Whoever is told that a table was created
- * uses it at once, and the waiters of clients look once and then sleep for 20 seconds. So the
- * answer leaves when the table is ACTIVE, or gone, but after {@link #HOLD_NANOS} at the latest. The
- * change goes on whether or not anybody still waits for the answer, and whoever leads: so answers
- * outlast the tenure in which the change was written, and an early answer always says that all is
- * done.
+ * Holds the answers to changes that are committed but not yet complete. Clients use a table as soon
+ * as its creation is answered, and the SDKs' waiters check once and then sleep for 20 seconds. So
+ * an answer is sent when the table is ACTIVE or gone, and after {@link #HOLD_NANOS} at the latest.
+ *
+ * <p>The change goes on under any later auto-admin. So held answers outlast the tenure that wrote
+ * the change, and an answer before the deadline always means that the change is complete.
  */
 final class HeldAnswers {
     /**
-     * From the arrival of the request. Two seconds below the deadline of a router, so that the
-     * answer arrives before the router says that the outcome is not known.
+     * The longest hold, counted from the arrival of the request. It is two seconds below a router's
+     * deadline, so the answer arrives before the router reports an unknown outcome.
      */
     static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -32,7 +32,7 @@ final class HeldAnswers {
                 .add(new Held(arrivedNanos + HOLD_NANOS, answer));
     }
 
-    /** Nothing is under way about the table. */
+    /** Sends the held answers of a table whose changes are complete. */
     void release(TableId table) {
         List<Held> released = tables.remove(table);
         if (released != null) {
@@ -40,7 +40,7 @@ final class HeldAnswers {
         }
     }
 
-    /** Lets those go that have waited for as long as they may. */
+    /** Sends the answers that have reached their deadline. */
     void expire(long nowNanos) {
         List<Held> late = new ArrayList<>();
         tables.values()

@@ -14,20 +14,20 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Brings the replicas of a table into being.
+ * Creates the replicas of a table.
  *
  * <pre>
- * HOSTING   nodes are asked to host their replicas. Enough: all, or after a while a quorum of each
- *           group; and every group has a leader
- * DEFINING  the partitions are told of what is to follow from changes of items, if anything is:
- *           global secondary indexes, a stream, that items expire
- * TELLING   MemDS is told of the table. Enough: all nodes know it, or after a while
- * ACTING    the table is made ACTIVE; then
- * REST      the nodes that did not host their replicas are asked for ever, and the table's record
- *           follows
+ * HOSTING   nodes are asked to host their replicas, until every group has a leader and all its
+ *           replicas or, after a while, a quorum
+ * DEFINING  the partitions get the table's definition if it has global secondary indexes, a
+ *           stream or a time to live
+ * TELLING   MemDS is told of the table, until every MemDS node has confirmed it or is away
+ * ACTING    the table is set ACTIVE
+ * REST      nodes that still lack their replicas are asked without end, and the table's record
+ *           notes their answers
  * </pre>
  *
- * A table that is active already begins with the rest.
+ * The work for a table that is already ACTIVE begins in REST.
  */
 final class HostingWork implements Work {
     private enum Phase {
@@ -66,7 +66,7 @@ final class HostingWork implements Work {
         }
     }
 
-    /** Whether the table has still the groups that this work knows, and lacks no other replicas. */
+    /** Returns whether the table still has this work's groups, and lacks no further replicas. */
     @Override
     public boolean isFor(TableRecord record) {
         Set<GroupId> groups = new TreeSet<>();
@@ -143,7 +143,9 @@ final class HostingWork implements Work {
         }
     }
 
-    /** What came to lack a replica meanwhile, as a new index may, goes on lacking it. */
+    /**
+     * Returns the record without the replicas hosted since. Those added meanwhile stay unhosted.
+     */
     private Optional<TableRecord> noted(TableRecord record) {
         List<GroupReplica> unhosted = hosting.notHosted(record.unhosted());
         return unhosted.equals(record.unhosted())

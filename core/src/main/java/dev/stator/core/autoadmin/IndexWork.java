@@ -17,24 +17,24 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes or removes the one global secondary index of a table that is CREATING or DELETING, while
- * the table is in use. The table is UPDATING but for the time in which the index is BACKFILLING:
- * then it is ACTIVE, and other things may change about it, which {@link UpdateWork} is for.
+ * Creates or deletes one global secondary index while its table is in use. The table is UPDATING,
+ * except while the index is BACKFILLING: then it is ACTIVE, and {@link UpdateWork} may complete
+ * other changes.
  *
  * <pre>
- * CREATING:  HOSTING      the replicas of the index's partitions are made, and have leaders
- *            DEFINING     every partition of the table is told of the index, and records changes
- *            BACKFILLING  (the record says so, and the table is ACTIVE) every partition has sent
- *                         what was there before
- *            SETTLING     the index is announced as ACTIVE, until no router goes by what was before
- *            ACTING       the index is ACTIVE
- *            An index may be deleted while it is BACKFILLING: the work for it begins anew.
- * DELETING:  DEFINING     every partition of the table is told that the index is no more
- *            TELLING      MemDS is told; enough: all nodes know it, or after a while
- *            DROPPING     the replicas of the index's partitions are dropped
- *            SETTLING     the table is announced without the index, likewise
- *            ACTING       the index is out of the record, and the table is ACTIVE
+ * CREATING:  HOSTING      the index's replicas are created, and elect leaders
+ *            DEFINING     every partition of the table learns of the index, and records changes
+ *            BACKFILLING  every partition sends its existing items to the index
+ *            SETTLING     the index is announced as ACTIVE, until no router uses the old state
+ *            ACTING       the record sets the index ACTIVE
+ * DELETING:  DEFINING     every partition of the table learns that the index is gone
+ *            TELLING      MemDS is told, until every MemDS node has confirmed it or is away
+ *            DROPPING     the index's replicas are dropped
+ *            SETTLING     the table is announced without the index
+ *            ACTING       the index is removed from the record, and the table is set ACTIVE
  * </pre>
+ *
+ * An index may be deleted while it is BACKFILLING; a new work then replaces this one.
  */
 final class IndexWork implements Work {
     private final AdminContext context;
@@ -72,17 +72,17 @@ final class IndexWork implements Work {
         phase = isCreated() ? Phase.HOSTING : Phase.DEFINING;
     }
 
-    /** The work for a table of which an index is made or removed. */
+    /** Returns the work if an index of the table is being created or deleted. */
     static Optional<Work> of(AdminContext context, TableRecord record) {
         return record.changingIndex().map(index -> new IndexWork(context, record, index));
     }
 
-    /** Whether the table is UPDATING on account of an index. */
+    /** Returns whether the table is UPDATING because of an index. */
     static boolean isOfTable(TableRecord record) {
         return record.changingIndex().filter(index -> !index.state().backfilling()).isPresent();
     }
 
-    /** Its index is the one that changes, and is not to go meanwhile where it was to come. */
+    /** Returns whether the same index is still changing, and in the same direction. */
     @Override
     public boolean isFor(TableRecord record) {
         Optional<SecondaryIndex.Global> present = record.changingIndex();
@@ -147,7 +147,7 @@ final class IndexWork implements Work {
         settle();
     }
 
-    /** Once begun, the announcement outlasts all else that changes about the table meanwhile. */
+    /** Keeps announcing the settled index when something else about the table changes. */
     @Override
     public TableRecord announced(TableRecord record) {
         return settling == null ? record : settled(record).orElse(record);

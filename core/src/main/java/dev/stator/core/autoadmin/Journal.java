@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Keeps what becomes of nodes and groups, for operators. Of what happens to many groups for one
- * reason there is one event for some seconds.
+ * Records the events of nodes and groups for operators. What happens to many groups for one reason
+ * within a few seconds becomes one event.
  */
 final class Journal {
 
-    /** Groups that an event names; the others are counted. */
+    /** How many groups an event names; it only counts the others. */
     private static final int NAMED_GROUPS_MAX = 10;
 
-    /** Of an event that a node has sent; the rest is cut. */
+    /** The text of an event that a node has sent is cut at this length. */
     private static final int TEXT_LENGTH_MAX = 1_000;
 
     private final AdminContext context;
@@ -51,12 +51,12 @@ final class Journal {
         context.host().happened(text);
     }
 
-    /** It happens to one group more. */
+    /** Adds a group to the event that is being collected for this reason. */
     void noteGroup(GroupId group, String reason) {
         gathered.add(reason, group, context.nowNanos());
     }
 
-    /** It has happened to these groups, to the first one at this time. */
+    /** Notes one event for these groups, dated when it affected the first of them. */
     void note(Set<GroupId> groups, String reason, long sinceNanos) {
         String named =
                 groups.stream()
@@ -76,7 +76,8 @@ final class Journal {
     }
 
     /**
-     * @param mayEnd whether another auto-admin is about to lead: then nothing waits to be gathered
+     * @param mayEnd whether another auto-admin is about to lead; collected events are then written
+     *     at once
      */
     void tick(boolean mayEnd) {
         (mayEnd ? gathered.takeAll() : gathered.takeDue(context.nowNanos()))

@@ -13,9 +13,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * The latest reports of leaders about their groups. Storage nodes repeat them for ever; one that
- * was not repeated for a while is of a group that is no more, and is forgotten. A report of an
- * earlier leader does not replace that of a later one.
+ * The latest report of each group's leader. Storage nodes repeat their reports without end, so a
+ * report that is not repeated for a while belongs to a deleted group, and is forgotten. A report of
+ * an earlier leader never replaces that of a later one.
  */
 final class KnownReports<R> {
     /** A report lives for at least this long, and for at most twice as long. */
@@ -33,17 +33,17 @@ final class KnownReports<R> {
         this.ballotRound = ballotRound;
     }
 
-    /** Of who leads. */
+    /** Returns an empty set of reports on leaders and members. */
     static KnownReports<GroupRoute> ofRoutes() {
         return new KnownReports<>(GroupRoute::group, GroupRoute::ballotRound);
     }
 
-    /** Of what was counted. */
+    /** Returns an empty set of reports on the counts of items and bytes. */
     static KnownReports<GroupContents> ofContents() {
         return new KnownReports<>(GroupContents::group, GroupContents::ballotRound);
     }
 
-    /** Of how members keep up. */
+    /** Returns an empty set of reports on how far members lag behind. */
     static KnownReports<GroupProgress> ofProgress() {
         return new KnownReports<>(GroupProgress::group, GroupProgress::ballotRound);
     }

@@ -6,13 +6,13 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 
 /**
- * The groups that have got other leaders in the last seconds. Every auto-admin gathers them, so
- * that the one that leads next can tell of those that came with the end of its predecessor.
+ * The groups whose leader has changed in the last seconds. Every auto-admin collects them, so that
+ * the next one to lead can report the changes that came with its predecessor's failure.
  */
 final class LeaderChanges {
     private final GatheredGroups<Change> changes = new GatheredGroups<>();
 
-    /** What the new leader's report tells of the cause. */
+    /** What the new leader's report shows about the cause. */
     private enum Sign {
         LEFT_THE_GROUP,
         FIRST_MEMBER_LEADS,
@@ -37,7 +37,7 @@ final class LeaderChanges {
         return members.indexOf(after.leader()) == 0 ? Sign.FIRST_MEMBER_LEADS : Sign.NONE;
     }
 
-    /** Writes those into the journal that are gathered. */
+    /** Writes the changes whose period of collection is over into the journal. */
     void tell(AdminContext context) {
         for (GatheredGroups.Gathered<Change> due : changes.takeDue(context.nowNanos())) {
             Change change = due.cause();
@@ -51,7 +51,7 @@ final class LeaderChanges {
         }
     }
 
-    /** Another auto-admin tells of them. */
+    /** Discards the changes that are due, because the leading auto-admin reports them. */
     void forget(long nowNanos) {
         changes.takeDue(nowNanos);
     }

@@ -3,8 +3,8 @@ package dev.stator.core.autoadmin;
 import java.util.stream.Stream;
 
 /**
- * Raises the feature level of the cluster where every node offers a higher one, and tells the host
- * which one is in force.
+ * Raises the cluster's feature level if every node offers a higher one, and tells the host which
+ * level is in force.
  */
 final class LevelTask implements TaskQueue.Task {
     private final AdminContext context;
@@ -30,7 +30,7 @@ final class LevelTask implements TaskQueue.Task {
     }
 
     /**
-     * Returns the present time, or a later one where another clock has dated a shard ahead of it.
+     * Returns the current time, or a later one if a faster clock has dated a stream shard ahead.
      */
     private long afterAllShardsMillis() {
         return Stream.concat(context.tables().all().stream(), context.tables().dropped().stream())

@@ -25,16 +25,18 @@ final class Load {
     }
 
     /**
-     * The nodes with the fewest replicas first, and of these the one whose rack has the fewest.
+     * Orders nodes by their number of replicas, and then by the number in their rack.
      *
-     * @param all nodes of the cluster
+     * @param all the nodes of the cluster
      */
     Comparator<ClusterNode> fewestFirst(List<ClusterNode> all) {
         return Comparator.<ClusterNode>comparingInt(node -> of(node.node()))
                 .thenComparingInt(node -> ofRack(node, all));
     }
 
-    /** A node in no rack is one by itself. */
+    /**
+     * Returns the replicas in the node's rack. A node without a rack counts as a rack of its own.
+     */
     private int ofRack(ClusterNode node, List<ClusterNode> all) {
         return node.rack().isEmpty()
                 ? of(node.node())

@@ -28,17 +28,19 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Tells every MemDS node which tables take requests, and the other nodes nothing: from these it
- * only wants to hear that they are there. To each node there is one push under way at most: what
- * changed and the node has not confirmed, and a slice of all tables in turn. So a node that was
- * away or started anew is told everything in time, by the same work as one that missed nothing
- * (constant work); one that says it does not know everything yet is told slice after slice without
- * pause. From feature level 6 on a table that does not fit into a push goes on in the next one.
+ * Tells every MemDS node which tables take requests. Other nodes get empty pushes, which serve as
+ * heartbeats for the {@link FailureDetector}.
+ *
+ * <p>At most one push to each node is in flight. It carries the changes that the node has not
+ * confirmed, and the next slice of all tables. So a node that was away or has restarted learns
+ * everything in time, by the same work as a node that missed nothing (constant work). A node that
+ * reports incomplete knowledge gets slice after slice without a pause. From feature level 6 on, a
+ * table that does not fit into a push continues in the next one.
  */
 final class MemDsFeed {
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** After this a push that was not confirmed is taken for lost. */
+    /** A push that is not confirmed within this time counts as lost. */
     static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final Address self;
@@ -54,9 +56,9 @@ final class MemDsFeed {
     private long changes;
 
     /**
-     * Who it is that speaks, and how.
+     * The auto-admin that sends the pushes, and its means of sending.
      *
-     * @param level the feature level that is in force
+     * @param level supplies the feature level that is in force
      */
     record Voice(
             Address self,
@@ -65,14 +67,15 @@ final class MemDsFeed {
             Consumer<Envelope> send,
             IntSupplier level) {}
 
-    /** The changes of a table above one number, and up to another. */
+    /** A range of a table's change numbers: above the first, up to and including the second. */
     private record Changes(long after, long upTo) {}
 
     /**
-     * How far the slices have come.
+     * The position of the slices in the list of tables.
      *
-     * @param tables all up to this one are told
-     * @param change of the next table, the partitions up to this change are told
+     * @param tables all tables up to this one were sent
+     * @param next the table that was sent in part
+     * @param change the partitions of that table were sent up to this change number
      */
     private record Cursor(TableId tables, TableId next, long change) {
         static final Cursor START = after(TableSlice.START);
@@ -99,7 +102,7 @@ final class MemDsFeed {
         become(nodes);
     }
 
-    /** The cluster has these nodes from now on; one that is new knows no table yet. */
+    /** Sets the nodes of the cluster. A new node knows no table yet. */
     void become(List<ClusterNode> nodes) {
         Set<NodeId> present = new TreeSet<>();
         for (ClusterNode node : nodes) {
@@ -110,9 +113,9 @@ final class MemDsFeed {
         failures.watch(present);
     }
 
-    /** The table takes requests, as it is in this record. */
+    /** Publishes that the table takes requests, in the state of this record. */
     void publish(TableRecord record) {
-        // Not by the version alone: what was told in advance may not be what became of it.
+        // The version is not enough: a record announced in advance may differ from the stored one.
         PublishedTable table = published.get(record.id());
         if (table == null || !record.equals(table.record())) {
             long before = changes;
@@ -123,7 +126,7 @@ final class MemDsFeed {
         }
     }
 
-    /** The table takes no requests, or no more. */
+    /** Publishes that the table takes no requests. */
     void withdraw(TableId table) {
         published.remove(table);
         changed(table, changes);
@@ -135,16 +138,16 @@ final class MemDsFeed {
             if (listener.mayKnowTables()) {
                 listener.unconfirmed.merge(
                         table, latest, (earlier, _) -> new Changes(earlier.after(), latest.upTo()));
-                // After the current step: a slice names all tables there are, and this one may be
-                // the first of many that were just read.
+                // The push waits for the end of this step: a slice claims to name all tables, and
+                // this table may be the first of many that were just read.
                 agenda.next(listener::pushIfIdle);
             }
         }
     }
 
     /**
-     * Whether every MemDS node has confirmed the last change of the table, or is away, so that it
-     * denies no table any more.
+     * Returns whether every MemDS node has confirmed the table's last change or is away. A node
+     * that is away has stopped denying that tables exist.
      */
     boolean isTold(TableId table) {
         for (Listener listener : listeners.values()) {
@@ -155,7 +158,9 @@ final class MemDsFeed {
         return true;
     }
 
-    /** What the nodes have answered so far counts if this auto-admin proves now that it leads. */
+    /**
+     * Begins a proof of leadership. If it succeeds, the pushes confirmed so far count as proven.
+     */
     void beginProof() {
         listeners.values().forEach(listener -> listener.proving = listener.complete);
     }
@@ -175,20 +180,20 @@ final class MemDsFeed {
         listeners.values().forEach(Listener::tick);
     }
 
-    /** One MemDS node. */
+    /** The state of the pushes to one node. */
     private final class Listener {
         private final NodeId node;
 
-        /** Whether it is a MemDS node. */
+        /** Whether the node has the role of MemDS. */
         private boolean holdsTables = true;
 
-        /** Where it is none, whether it has confirmed that it knows nothing. */
+        /** Whether a node without that role has confirmed that it holds no tables. */
         private boolean isEmpty;
 
-        /** Changed tables, each with its changes that were not confirmed. */
+        /** The changes of each table that the node has not confirmed. */
         private final NavigableMap<TableId, Changes> unconfirmed = new TreeMap<>();
 
-        /** Up to which change the push that is under way tells each of these. */
+        /** The last change of each table that the push in flight carries. */
         private final NavigableMap<TableId, Long> told = new TreeMap<>();
 
         private Cursor sliceTold = Cursor.START;
@@ -196,7 +201,10 @@ final class MemDsFeed {
         private long underWay;
         private long sentAtNanos;
 
-        /** The last push after which it knew everything, and what became of it. */
+        /**
+         * The call identifier of the last push after which the node knew all tables. The next two
+         * fields hold its value when the current proof, and the last successful proof, began.
+         */
         private long complete;
 
         private long proving;
@@ -207,7 +215,7 @@ final class MemDsFeed {
             this.sentAtNanos = agenda.nowNanos() - INTERVAL_NANOS;
         }
 
-        /** It is a MemDS node from now on, or none. What is on its way says nothing of that. */
+        /** Sets whether the node has the role of MemDS. A change voids the push in flight. */
         void become(boolean isMemDs) {
             if (holdsTables != isMemDs) {
                 holdsTables = isMemDs;

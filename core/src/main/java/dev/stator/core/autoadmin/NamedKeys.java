@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Tells once of each table whose owner names a key for encryption at rest: nothing is encrypted
- * here, and whoever runs the cluster should know that somebody counts on it.
+ * Reports, once for each table, that its settings name a key for encryption at rest. Stator
+ * encrypts nothing, and the operator should know that a client expects it to.
  */
 final class NamedKeys {
     private final Consumer<TableDescriptor> tell;

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes of the cluster as an attribute of their item: a list of maps, changed only so that
- * older versions can be read.
+ * Encodes the nodes of the cluster as a list of maps in their item. This is a stored format: every
+ * earlier version must stay readable.
  *
  * <pre>
  * Node, Zone, Name, Rpc
- * Leaves            true, only where it loses its replicas to others
- * Roles             their words, only where it has not all of them
- * Rack              only where one is declared
+ * Leaves            true; only if the node is drained
+ * Roles             their names; only if the node lacks a role
+ * Rack              only if one is declared
  * </pre>
  */
 final class NodeItems {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tells the nodes who they are: all of them at once when that changes, and one in turn after that
- * (constant work). Nothing is told of the nodes that the cluster began with: everybody knows them.
+ * Sends the list of nodes to the nodes: to all at once when it changes, and then to one after the
+ * other (constant work). The founding list is never sent, because every node knows it.
  */
 final class NodeListFeed {
     private final AdminContext context;
@@ -25,7 +25,7 @@ final class NodeListFeed {
         this.tellAtNanos = context.nowNanos();
     }
 
-    /** Also those that are nodes no more are told. */
+    /** Sends a changed list to all nodes, including those that it has removed. */
     void become(NodeList nodes) {
         if (nodes.version() != told.version()) {
             Set<ClusterNode> all = new LinkedHashSet<>(told.nodes());
@@ -46,7 +46,7 @@ final class NodeListFeed {
         }
     }
 
-    /** A node that has replicas: perhaps it has not heard that it is none any more. */
+    /** Tells a removed node that still reports replicas that it was removed. */
     void heard(NodeId node) {
         if (told.version() > 0 && told.find(node).isEmpty()) {
             tell(Address.admin(node));

@@ -10,20 +10,20 @@ abstract class NodesTask extends ClientTask {
         super(context, reply);
     }
 
-    /** The answer, once the list is as it is to be. */
+    /** Returns the answer for the client, once the list of nodes is as requested. */
     AdminResponse response() {
         return new Occupancy(context()).describe();
     }
 
-    /** Ends with the list as it is. */
+    /** Ends the task without changing the list. */
     final void endUnchanged() {
         endUnchanged(response());
     }
 
     /**
-     * Ends with another list, or decides anew.
+     * Writes the new list and ends the task, or decides again after a conflict.
      *
-     * @param event what that means, for operators
+     * @param event describes the change in the journal
      */
     final void write(NodeList before, NodeList after, String event) {
         if (beginWriting()) {

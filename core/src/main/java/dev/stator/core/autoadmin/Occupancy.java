@@ -20,7 +20,9 @@ final class Occupancy {
     private final Map<NodeId, Integer> replicas = new HashMap<>();
     private final Map<NodeId, Integer> leads = new HashMap<>();
 
-    /** Whether the members of the system group are known: its leader tells them, and no record. */
+    /**
+     * Whether the system group's members are known. Only its leader reports them; no record does.
+     */
     private boolean knowsSystem;
 
     Occupancy(AdminContext context) {
@@ -54,7 +56,7 @@ final class Occupancy {
         return replicas.getOrDefault(node, 0);
     }
 
-    /** Whether it is certain that a node has none. */
+    /** Returns whether the node certainly has no replica. */
     boolean isVacant(NodeId node) {
         return knowsSystem && replicasOn(node) == 0;
     }

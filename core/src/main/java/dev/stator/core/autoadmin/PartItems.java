@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items that hold the partitions of tables, as bytes on disk: changed only so that older
- * versions can be read.
+ * Encodes the items that hold the partitions of tables. This is a stored format: every earlier
+ * version must stay readable.
  *
  * <pre>
  * pk "part"   sk table "/" ("PARTITION" | "PAGE") "/" number "/" version "/" hash   (PartName)
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * names       binary: count, then number, version (varints) and hash (8 bytes) of each
  * </pre>
  *
- * The item of a table has the names of its Pages.
+ * The item of a table holds the names of its pages in the attribute Pages.
  */
 final class PartItems {
     static final String PAGES = "Pages";
@@ -54,10 +54,10 @@ final class PartItems {
     private static final int NAME_FIELDS = 5;
     private static final int NAME_BYTES_MIN = 2 + Long.BYTES;
 
-    /** No stream was made then, so every shard has its time written out. */
+    /** No stream has this time of creation, so every stream shard's time is written out. */
     private static final long NEVER = -1;
 
-    /** Holds where there is such an item. */
+    /** The condition that the item exists. */
     static final Condition PRESENT =
             new Condition.AttributeExists(DocumentPath.of(SystemItems.PARTITION_KEY));
 
@@ -85,9 +85,9 @@ final class PartItems {
     }
 
     /**
-     * Of an item that was read.
+     * Returns the name of the part that an item holds.
      *
-     * @throws MalformedEncodingException if it is no part
+     * @throws MalformedEncodingException if the item is not a part
      */
     static PartName nameOf(Item item) {
         String sortKey = SystemItems.sortKey(item);
@@ -107,14 +107,14 @@ final class PartItems {
         }
     }
 
-    /** The name of a part with this content, written for this version of the record. */
+    /** Returns the name of a part with this content, written for this version of the record. */
     static PartName name(TableRecord record, PartName.Kind kind, long number, Item content) {
         byte[] bytes = ItemCodec.encode(content);
         return new PartName(
                 record.id(), kind, number, record.version(), XxHash64.hash(bytes, 0, bytes.length));
     }
 
-    /** The content with its key. */
+    /** Returns the item that stores the content under this name. */
     static Item item(PartName name, Item content) {
         AttributesBuilder item = new AttributesBuilder();
         item.put(SystemItems.PARTITION_KEY, PARTS);
@@ -166,7 +166,9 @@ final class PartItems {
         return decode(table, PartName.Kind.PARTITION, item.get(PARTITIONS));
     }
 
-    /** Those that the item of a table names; none where it holds the partitions itself. */
+    /**
+     * Returns the pages that a table's item names; none if the item holds the partitions itself.
+     */
     static List<PartName> pagesOf(TableId table, Item item) {
         return item.get(PAGES) == null
                 ? List.of()

@@ -14,17 +14,17 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * Writes and deletes the {@linkplain TableParts parts} of records. Neither changes any record, so
- * each is repeated until it is done, many at a time.
+ * Writes and deletes the {@linkplain TableParts parts} of records. Neither changes a record, so
+ * many run in parallel, and each is retried until it succeeds.
  */
 final class PartWriter {
-    /** Writes of one change that are under way at a time. */
+    /** How many writes of one change are in flight at a time. */
     private static final int WRITES_MAX = 128;
 
-    /** Deletes that are under way at a time, beside whatever else auto-admin does. */
+    /** How many deletes are in flight at a time, in the background. */
     private static final int DELETES_MAX = 32;
 
-    /** Parts that wait to be deleted. More are left until all tables are read anew. */
+    /** How many parts may wait to be deleted. The next reload finds any others. */
     private static final int UNUSED_MAX = 1_000_000;
 
     private final SystemPartition partition;
@@ -39,13 +39,13 @@ final class PartWriter {
     }
 
     /**
-     * @param refused where this auto-admin seems to lead no more, and some may not be written
+     * @param refused runs if the leadership is in doubt and some parts may not be written
      */
     void write(List<Item> parts, Runnable written, Runnable refused) {
         new Writing(parts.iterator(), written, refused).goOn();
     }
 
-    /** Sooner or later. */
+    /** Deletes the parts in the background. */
     void delete(List<PartName> parts) {
         parts.stream().limit((long) UNUSED_MAX - unused.size()).forEach(unused::add);
         while (deleting < DELETES_MAX && !unused.isEmpty()) {
@@ -62,7 +62,7 @@ final class PartWriter {
     }
 
     /**
-     * @param then told whether the item is as it is to be
+     * @param then is told whether the item is in the wanted state
      */
     private void send(
             PlacementKey key,

@@ -15,14 +15,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * All that the record of a table says of one partition.
+ * All that a table's record says about one partition.
  *
  * @param owner the table, or one of its global secondary indexes
- * @param shards by the position of their stream in the record
+ * @param shards the partition's stream shards, by the position of their stream in the record
  */
 record PartitionPart(
         TableId owner, PartitionDescriptor partition, SortedMap<Integer, ShardLine> shards) {
-    /** Those of a record, in the order of their groups: a new one nearly always comes last. */
+    /** Returns the parts of a record in the order of their groups, so a new one is usually last. */
     static List<PartitionPart> allOf(TableRecord record) {
         List<PartitionPart> all = new ArrayList<>();
         record.table()
@@ -53,7 +53,7 @@ record PartitionPart(
         return shards;
     }
 
-    /** The record that {@link #allOf} took them from, given the rest of it. */
+    /** Reverses {@link #allOf}: returns the whole record, given its outline and its parts. */
     static TableRecord joined(TableRecord outline, List<PartitionPart> all) {
         Map<TableId, List<PartitionPart>> byOwner =
                 all.stream()

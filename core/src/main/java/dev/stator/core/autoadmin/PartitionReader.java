@@ -9,7 +9,7 @@ import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tells operators of the ranges, sizes, heat and splits of partitions. */
+/** Lists the ranges, sizes, heat and splits of partitions for operators. */
 final class PartitionReader {
     static final int PAGE_PARTITIONS = 1_000;
 
@@ -17,7 +17,7 @@ final class PartitionReader {
     private final SplitCoordinator splits;
     private final List<PartitionReport> page = new ArrayList<>();
 
-    /** The group behind which the page begins; zero once it was passed. */
+    /** The group after which the page begins; zero once the listing has passed it. */
     private long after;
 
     PartitionReader(AdminContext context, SplitCoordinator splits) {

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 final class Placement {
     static final int REPLICAS = 3;
 
-    /** The nodes of each zone, in the order of their turns. */
+    /** The nodes of each zone, in the order in which they take turns. */
     private final List<List<ClusterNode>> zones;
 
     private Placement(List<List<ClusterNode>> zones) {
@@ -31,8 +31,9 @@ final class Placement {
     }
 
     /**
-     * Among the nodes that store items and stay, if these are in enough zones. Of a zone only those
-     * get replicas against which the least speaks.
+     * Returns a placement among the storage nodes. Drained nodes are left out if enough zones
+     * remain. Within a zone only the fittest nodes get replicas: those that are up and least
+     * strained.
      */
     static Placement among(List<ClusterNode> nodes, Predicate<NodeId> isAway, Headroom headroom) {
         List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, nodes);
@@ -65,7 +66,7 @@ final class Placement {
         return List.copyOf(places.values());
     }
 
-    /** The first node of each rack, then the second of each. */
+    /** Returns the first node of each rack, then the second of each, and so on. */
     private static List<ClusterNode> inTurn(List<List<ClusterNode>> racks) {
         List<ClusterNode> all = new ArrayList<>();
         int largest = racks.stream().mapToInt(List::size).max().orElse(0);
@@ -79,7 +80,7 @@ final class Placement {
         return all;
     }
 
-    /** The members of a group, the turn-th of all. */
+    /** Returns the members of a new group. Consecutive turns give different members. */
     List<Member> members(long turn) {
         Set<Member> members = new LinkedHashSet<>();
         for (long next = turn; next < turn + REPLICAS; next++) {
@@ -91,7 +92,8 @@ final class Placement {
     }
 
     /**
-     * One is skipped whenever zones and nodes begin anew together: else some would never be first.
+     * Returns the zone's node for a turn. It skips one node whenever the cycles of zones and nodes
+     * restart together; otherwise some nodes would never be a first member.
      */
     private ClusterNode nodeOf(List<ClusterNode> zone, long turn) {
         int cycle = zone.size() % zones.size() == 0 ? zone.size() : zone.size() * zones.size();

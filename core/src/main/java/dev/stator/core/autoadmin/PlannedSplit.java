@@ -18,12 +18,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A split that the parent may have been asked for. It is in the table's record until the parent's
- * log has made or declined it.
+ * A split that may have been sent to the parent's leader. It stays in the table's record until the
+ * parent's log has made or declined it.
  *
- * @param key the first one of the child
+ * @param key the lowest key of the child
  * @param first the member that is to lead the child
- * @param reason for people
+ * @param reason the cause, as operators see it
  */
 record PlannedSplit(GroupId parent, GroupId child, PlacementKey key, NodeId first, String reason) {
     private static final String PARENT = "Parent";
@@ -55,7 +55,7 @@ record PlannedSplit(GroupId parent, GroupId child, PlacementKey key, NodeId firs
         throw new MalformedEncodingException("not a split");
     }
 
-    /** The place of the parent among partitions; negative where it is not among them. */
+    /** Returns the index of the parent among the partitions; negative if it is not among them. */
     int placeIn(List<PartitionDescriptor> partitions) {
         for (int i = 0; i < partitions.size(); i++) {
             if (partitions.get(i).groupId() == parent.value()) {
@@ -65,7 +65,7 @@ record PlannedSplit(GroupId parent, GroupId child, PlacementKey key, NodeId firs
         return -1;
     }
 
-    /** The partitions once it is made. */
+    /** Returns the partitions as they are after the split. */
     List<PartitionDescriptor> madeIn(List<PartitionDescriptor> partitions) {
         int place = placeIn(partitions);
         if (place < 0) {

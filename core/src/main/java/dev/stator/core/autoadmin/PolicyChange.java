@@ -31,7 +31,7 @@ record PolicyChange(Optional<String> wanted, Optional<String> expectedRevisionId
         }
     }
 
-    /** Returns the policy after the change; empty where the present one is as it is wanted. */
+    /** Returns the policy after the change; empty if the present one is already as requested. */
     Optional<ResourcePolicy> appliedTo(@Nullable ResourcePolicy present, long nowMillis) {
         if (Objects.equals(present == null ? null : present.document(), wanted.orElse(null))) {
             return Optional.empty();
@@ -45,7 +45,7 @@ record PolicyChange(Optional<String> wanted, Optional<String> expectedRevisionId
     /**
      * Returns the answer, which has the revision of the policy that was put or deleted.
      *
-     * @param changed as {@link #appliedTo} has returned it
+     * @param changed the result of {@link #appliedTo}
      */
     AdminResponse answer(@Nullable ResourcePolicy present, Optional<ResourcePolicy> changed) {
         ResourcePolicy told = wanted.isPresent() && changed.isPresent() ? changed.get() : present;

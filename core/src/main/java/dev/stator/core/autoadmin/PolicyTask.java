@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * Changes or deletes the resource-based policy of a table (API reference, PutResourcePolicy,
- * DeleteResourcePolicy). It is in effect when it is written, whatever else goes on about the table.
+ * DeleteResourcePolicy). The change is in effect once it is committed, even during other changes.
  */
 final class PolicyTask extends ClientTask {
     private final ChangePolicy request;

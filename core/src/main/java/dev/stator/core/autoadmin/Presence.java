@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Which nodes are there, and how long the others have been away. */
+/** Tracks how long each node has been away, and derives from that which are absent or given up. */
 final class Presence implements Succession.Nodes {
     private final AdminContext context;
     private final Map<NodeId, Long> awaySinceNanos = new HashMap<>();
 
-    /** Of those that are away, the ones that others stand in for. */
+    /** The nodes that have been away long enough to get stand-ins. */
     private final Set<NodeId> absent = new HashSet<>();
 
-    /** The nodes that do not leave, by the list of this version. Never iterated. */
+    /** The nodes that are not drained, as of {@link #stayingVersion}. The set is never iterated. */
     private final Set<NodeId> staying = new HashSet<>();
 
     private long stayingVersion = -1;
@@ -27,7 +27,8 @@ final class Presence implements Succession.Nodes {
     }
 
     /**
-     * To be called often.
+     * Takes over the failure detector's verdicts and notes changes in the journal. It is called
+     * with every tick.
      *
      * @return whether a node has become {@linkplain #isAbsent absent} since the last call
      */
@@ -65,13 +66,14 @@ final class Presence implements Succession.Nodes {
         return since != null && context.nowNanos() - since >= nanos;
     }
 
-    /** Whether a node is to lose its replicas to others: it leaves, or has been away for long. */
     @Override
     public boolean isGivenUp(NodeId node) {
         return !staying().contains(node) || isAwayFor(node, context.periods().replaceAfterNanos());
     }
 
-    /** Asked for every member of every group, so it is made once for each list of nodes. */
+    /**
+     * Caches the set for each list of nodes, because it is needed for every member of every group.
+     */
     private Set<NodeId> staying() {
         NodeList nodes = context.records().nodes();
         if (nodes.version() != stayingVersion) {
@@ -96,13 +98,12 @@ final class Presence implements Succession.Nodes {
         return context.name(node);
     }
 
-    /** Whether others stand in for a node: for one that is given up as soon as it is away. */
+    /** A node that is given up is absent as soon as it is away. */
     @Override
     public boolean isAbsent(NodeId node) {
         return isAwayFor(node, isGivenUp(node) ? 0 : context.periods().standInAfterNanos());
     }
 
-    /** Whether a node is there, and stays. */
     @Override
     public boolean mayTake(NodeId node) {
         return !isAway(node) && !isGivenUp(node);

@@ -19,20 +19,20 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * A table as MemDS nodes are to know it. Its partitions stand in the order of their last changes,
- * so one number says how far a node has been told, and a change of one partition tells that one.
+ * A table as it is published to MemDS. Its partitions are ordered by their last change. So one
+ * number says how much a node was sent, and a change of one partition sends only that partition.
  */
 final class PublishedTable {
     /**
-     * @param upTo the number of the last change that is in it
-     * @param isLast whether no partition has changed later
+     * @param upTo the number of the last change in the piece
+     * @param isLast whether no partition has a later change
      */
     record Piece(TablePiece told, long upTo, boolean isLast) {}
 
     private final KnownReports<GroupRoute> routes;
     private final NavigableMap<Long, OwnedPartition> byChange = new TreeMap<>();
 
-    /** The number of the last change of each group. Never iterated. */
+    /** The number of each group's last change. The map is never iterated. */
     private final Map<Long, Long> changeOfGroup = new HashMap<>();
 
     private TableRecord record;
@@ -47,7 +47,7 @@ final class PublishedTable {
     }
 
     /**
-     * @param changes gives a higher number each time
+     * @param changes supplies a higher number with each call
      */
     void become(TableRecord changed, LongSupplier changes) {
         Map<TableId, List<PartitionDescriptor>> present = changed.table().partitionsByOwner();
@@ -80,7 +80,7 @@ final class PublishedTable {
         }
     }
 
-    /** With all its partitions. */
+    /** Returns the table with all its partitions. */
     TableEntry whole() {
         return entry(record.table(), routesOf(record.table().allPartitions().stream()));
     }
@@ -89,14 +89,16 @@ final class PublishedTable {
         return entry(record.table().outline(), List.of());
     }
 
-    /** A table whose creation is being completed is told as the active one that it becomes. */
+    /**
+     * Publishes a CREATING table as ACTIVE, since it is only published just before it becomes so.
+     */
     private TableEntry entry(TableDescriptor table, List<GroupRoute> known) {
         boolean creating = table.status() == TableStatus.CREATING;
         return new TableEntry(
                 creating ? table.withStatus(TableStatus.ACTIVE) : table, record.version(), known);
     }
 
-    /** The first partitions that have changed after the change of this number. */
+    /** Returns the first partitions that changed after the given change number. */
     Piece piece(long after, int partitionsMax) {
         List<OwnedPartition> partitions = new ArrayList<>();
         long upTo = after;

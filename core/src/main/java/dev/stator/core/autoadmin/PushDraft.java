@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The changed tables of a push to a MemDS node, or its slice, while they are put together. */
+/** Collects the changed tables, or the slice, of one push to a MemDS node. */
 final class PushDraft {
-    /** Tables of a slice, and changed tables of a push. */
+    /** The most tables in a slice, and the most changed tables in a push. */
     static final int TABLES_MAX = 32;
 
     /**
-     * Partitions of a slice, and changed ones of a push, where tables are told in pieces. A
-     * partition takes 150 bytes with its route, and 1.2 KB with the longest keys.
+     * The most partitions in a slice, and the most changed ones in a push, if tables are sent in
+     * pieces. A partition takes 150 bytes with its route, and 1.2 KB with the longest keys.
      */
     static final int PARTITIONS_MAX = 256;
 
@@ -23,7 +23,7 @@ final class PushDraft {
     private int partitions;
 
     /**
-     * @param isInPieces false where MemDS nodes may be of a version that takes whole tables only
+     * @param isInPieces false if a MemDS node may run a version that takes only whole tables
      */
     PushDraft(boolean isInPieces) {
         this.isInPieces = isInPieces;
@@ -34,9 +34,9 @@ final class PushDraft {
     }
 
     /**
-     * Adds a table, with as many as fit of the partitions that have changed after a change.
+     * Adds a table, with as many as fit of the partitions that changed after the given number.
      *
-     * @return the last change that is told by that, where others are left
+     * @return the last change that was added, if later ones did not fit
      */
     OptionalLong add(PublishedTable table, long after) {
         if (!isInPieces) {

@@ -33,24 +33,27 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Gives groups other members: where the nodes of some are leaving or away ({@link Succession}), and
- * where these are fuller than others of their zone ({@link Balancing}) or hotter ({@link Cooling}).
- * Leaders do the work, and say with their routes who the members are; the records of the tables
- * follow them.
+ * Changes the members of groups when nodes are drained or away ({@link Succession}), fuller than
+ * others in their zone ({@link Balancing}), or hotter ({@link Cooling}). The groups' leaders make
+ * the changes and report the members with their routes. The tables' records follow those reports.
  */
 final class Relocation {
-    /** Groups that get another member with items at a time; see {@link #copiesMax}. */
+    /** How many moves may copy items at a time; {@link #copiesMax} is higher in a large cluster. */
     static final int MOVES_MAX = 4;
 
-    /** The same for members that get the recent log only, or have the items. */
+    /** How many moves may be in progress in all, including those that copy no items. */
     static final int STAND_INS_MAX = 256;
 
     static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How often all groups are looked at; and at once when a stand-in becomes due. */
+    /**
+     * How often all groups are examined. They are also examined at once when a node becomes absent.
+     */
     private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** While there is nothing to do, all are looked at so much more seldom for each group. */
+    /**
+     * While there is nothing to do, each group lengthens the pause between examinations by this.
+     */
     private static final long CALM_NANOS_PER_GROUP = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final AdminContext context;
@@ -59,21 +62,21 @@ final class Relocation {
     private final Presence presence;
     private final Balancing balancing = new Balancing();
 
-    /** Of the moves, those that no group needs. Never iterated. */
+    /** The moves that only balance, and may be given up. The map is never iterated. */
     private final Map<GroupId, Balancing.Move> optional = new HashMap<>();
 
-    /** Nodes that are absent, of which it was said that nobody stands in for them. */
+    /** The absent nodes for which the journal already says that no stand-in exists. */
     private final Set<NodeId> unreplaced = new TreeSet<>();
 
-    /** Nodes that are given up, of which it was said that nobody takes their replicas. */
+    /** The drained nodes for which the journal already says that no successor exists. */
     private final Set<NodeId> stranded = new TreeSet<>();
 
-    /** Of the moves, those by which somebody gets the items. */
+    /** How many of the moves copy items. */
     private long copies;
 
     /**
-     * Of those that groups need. A large cluster makes one for each node of a zone: it loses nodes
-     * more often, and has more that can take their replicas.
+     * How many repairs may copy items at a time. A large cluster allows one for each node of a
+     * zone, because it loses nodes more often and has more nodes to take their replicas.
      */
     private long copiesMax;
 
@@ -82,11 +85,12 @@ final class Relocation {
     private long coolAtNanos;
     private boolean noting;
 
-    /** Tables whose records name other members than their leaders did at the last look. */
+    /** The tables whose records named other members than their leaders at the last examination. */
     private final SequencedSet<TableId> outdated = new LinkedHashSet<>();
 
     /**
-     * Until when groups are not looked at, unless nodes change: the last look found nothing to do.
+     * The groups are not examined before this time unless nodes change, as the last examination
+     * found nothing to do.
      */
     private long calmUntilNanos;
 
@@ -102,17 +106,17 @@ final class Relocation {
         this.coolAtNanos = context.nowNanos() + Cooling.EVERY_NANOS;
     }
 
-    /** To be called with every tick, once all tables are known. */
+    /** Called with every tick, once the records are loaded. */
     void advance() {
         NodeList nodes = context.records().nodes();
         boolean hasLevel = context.records().level() >= FeatureLevel.MEMBERS_CHANGE;
-        boolean mayMove = // The last ones to move may have left no node to spare.
+        boolean mayMove = // Earlier moves may have left no spare node.
                 hasLevel && (nodes.nodes().size() > Placement.REPLICAS || nodes.version() > 0);
         if (hasLevel && presence.watch()) {
             lookAtNanos = context.nowNanos();
         }
         if (context.records().isInDoubt()) {
-            return; // Another auto-admin may lead, and what this one knows may be old.
+            return; // Another auto-admin may lead, so these records may be stale.
         }
         if (lookAtNanos - context.nowNanos() <= 0) {
             lookAtNanos = context.nowNanos() + LOOK_EVERY_NANOS;
@@ -153,7 +157,7 @@ final class Relocation {
         return moves.isEmpty() && !noting;
     }
 
-    /** Whether a node is about to be no member of the system group any more. */
+    /** Returns whether a move in progress takes the node out of the system group. */
     boolean takesSystemGroupFrom(NodeId node) {
         List<Member> wanted = moves.get(GroupId.SYSTEM);
         return wanted != null && wanted.stream().noneMatch(member -> member.node().equals(node));
@@ -216,8 +220,7 @@ final class Relocation {
             }
         }
         if (moves.isEmpty()) {
-            // Numbers are evened out by the groups with the fewest requests: heat has moves of its
-            // own.
+            // Balancing moves the groups with the fewest requests; hot groups are left to Cooling.
             List<Balancing.Group> groups = reportedGroups();
             Map<GroupId, Long> loads = new HashMap<>();
             findings.groups().forEach(group -> loads.put(group, findings.of(group).load()));
@@ -226,7 +229,9 @@ final class Relocation {
         }
     }
 
-    /** By what is decided and what leaders say: the records follow later. */
+    /**
+     * Counts replicas by the planned moves and the leaders' reports, since the records lag behind.
+     */
     private Load load() {
         Load load = new Load();
         for (TableRecord record : context.tables().all()) {
@@ -259,7 +264,8 @@ final class Relocation {
     }
 
     /**
-     * Those of tables whose leaders have reported and are there: of the others nothing is certain.
+     * Returns the tables' groups whose leaders have reported and are up. Other members are
+     * uncertain.
      */
     private List<Balancing.Group> reportedGroups() {
         List<Balancing.Group> groups = new ArrayList<>();
@@ -279,7 +285,9 @@ final class Relocation {
         return groups;
     }
 
-    /** A node has a replica of the group: it may not have heard that it is no member any more. */
+    /**
+     * Takes a node's report of a replica. If the node is not a member, the leader is to tell it so.
+     */
     void held(GroupId group, NodeId node) {
         context.routes()
                 .find(group)
@@ -290,7 +298,7 @@ final class Relocation {
                                 Address.storage(route.leader()), new TellRemoved(group, node)));
     }
 
-    /** The leader names these members; or the group is of no table any more. */
+    /** Returns whether the leader reports the wanted members, or the group belongs to no table. */
     private boolean isDone(GroupId group, List<Member> wanted) {
         boolean isGone = !group.equals(GroupId.SYSTEM) && context.tables().tableOf(group).isEmpty();
         return isGone
@@ -312,7 +320,7 @@ final class Relocation {
                 && !isOutdated(group, headroom)) {
             return;
         }
-        // Where who was to be a member has gone, and nobody else is needed, all stays as it is.
+        // If a planned member has failed and no other is needed, the move is cancelled.
         Optional<Succession.Step> step =
                 succession
                         .next(present)
@@ -328,7 +336,7 @@ final class Relocation {
         if (known != null
                 && step.isPresent()
                 && doesTheSame(known, step.get().members(), present)) {
-            return; // Another node in the place of its new one would begin anew.
+            return; // Another target would only restart the copy.
         }
         boolean isCopied = step.isPresent() && isCopied(step.get().members(), present);
         boolean hasRoom =
@@ -357,9 +365,7 @@ final class Relocation {
         }
     }
 
-    /**
-     * Whether a move that no group needs goes to a disk that has filled up since it was decided.
-     */
+    /** Returns whether a balancing move goes to a disk that has filled up since it was planned. */
     private boolean isOutdated(GroupId group, Headroom headroom) {
         Balancing.Move move = optional.get(group);
         return move != null
@@ -368,8 +374,8 @@ final class Relocation {
     }
 
     /**
-     * Whether nobody who is to be a member has gone since that was decided, nor one with items that
-     * was to leave alive.
+     * Returns whether a planned move still fits: no planned voter is absent or given up, and every
+     * absent storage member is planned as absent.
      */
     private boolean isStillRight(List<Member> wanted, List<Member> present, Succession succession) {
         return wanted.stream()
@@ -384,7 +390,9 @@ final class Relocation {
                                 wanted.contains(new Member(member.node(), Member.Role.ABSENT)));
     }
 
-    /** Whether two moves differ in their new nodes at most, and those of the first can go on. */
+    /**
+     * Returns whether two moves differ at most in their new nodes, and the first move's are usable.
+     */
     private boolean doesTheSame(List<Member> known, List<Member> wanted, List<Member> present) {
         Set<NodeId> nodes = present.stream().map(Member::node).collect(Collectors.toSet());
         return known.size() == wanted.size()
@@ -406,7 +414,10 @@ final class Relocation {
                 .isPresent();
     }
 
-    /** Whether somebody is to get the items who did not have them. */
+    /**
+     * Returns whether the wanted members include a storage replica that does not have the items
+     * yet.
+     */
     private static boolean isCopied(List<Member> wanted, List<Member> present) {
         return wanted.stream()
                 .filter(member -> member.role() == Member.Role.STORAGE)
@@ -430,9 +441,11 @@ final class Relocation {
                                 Address.storage(route.leader()), new ChangeMembers(group, wanted)));
     }
 
-    // ---- What the tables' records say
+    // ---- The members in the tables' records
 
-    /** One record at a time: clients' requests have their turn in between. */
+    /**
+     * Updates outdated records one at a time, so that clients' requests get their turn in between.
+     */
     private void noteMembers(TableRecord record) {
         if (withPresentMembers(record).isPresent()) {
             outdated.add(record.id());
@@ -458,7 +471,7 @@ final class Relocation {
                 .find(new GroupId(partition.groupId()))
                 .map(GroupRoute::members)
                 .filter(
-                        members -> // Who is away for a while stays in the record.
+                        members -> // An absent member stays in the record.
                         members.stream().allMatch(m -> m.role() == Member.Role.STORAGE))
                 .map(members -> members.stream().map(Members::describe).toList())
                 .orElse(partition.members());

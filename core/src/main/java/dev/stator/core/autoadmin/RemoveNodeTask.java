@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Takes a node out of the cluster that has no replicas, or has lost them to others. It stays as
- * long as records of streams may have to be read there: its successors have none from before they
- * came. Of a node that is away nothing can be read.
+ * Removes a node without replicas from the cluster. A storage node must stay while it has readable
+ * stream records, because its successors have none from before they joined. A node that is away is
+ * removed regardless, since its records cannot be read anyway.
  */
 final class RemoveNodeTask extends NodesTask {
     private final RemoveNode request;

@@ -12,9 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Gives up a node that is dead without waiting for it: it is drained. Of a node that seems to be
- * there the task waits until it answers again or counts as away, since it may have died a moment
- * ago.
+ * Replaces a dead node at once, by marking it as drained. If the node seems to be up, the task
+ * waits until it answers again or counts as away, because it may have died a moment ago.
  */
 final class ReplaceTask extends NodesTask {
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -64,7 +63,7 @@ final class ReplaceTask extends NodesTask {
         }
     }
 
-    /** Whether nodes that stay are in enough zones; in its own zone one has to be there now. */
+    /** Returns whether enough zones keep a storage node; in the dead node's zone it must be up. */
     private boolean hasSuccessor(ClusterNode dead, NodeList nodes) {
         return NodeList.with(NodeRole.STORAGE, nodes.nodes()).stream()
                         .filter(node -> !node.leaves())

@@ -12,13 +12,13 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks nodes to drop replicas until they have. A node that was away the whole time reports its
- * replicas when it is back, and is asked again.
+ * Asks nodes to drop replicas until they confirm it. A node that is away throughout reports its
+ * replicas when it returns, and they are then dropped as orphans.
  */
 final class ReplicaDropping {
     static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long a node that does not answer is waited for. */
+    /** How long the work waits for a node that does not answer. */
     static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final AdminContext context;
@@ -26,7 +26,7 @@ final class ReplicaDropping {
     private final SortedMap<GroupId, Integer> sizes = new TreeMap<>();
     private final SortedMap<GroupId, Integer> left = new TreeMap<>();
 
-    /** Groups of which a quorum is left. */
+    /** How many groups still have a quorum of replicas. */
     private int quorums;
 
     private final long beganNanos;
@@ -65,7 +65,7 @@ final class ReplicaDropping {
         }
     }
 
-    /** All are gone; or, after a while, so many of each group that the rest is no quorum. */
+    /** Returns whether no group has a quorum left, and the remaining nodes are away or late. */
     boolean isEnough() {
         return quorums == 0
                 && (beganNanos + WAIT_FOR_ALL_NANOS - context.nowNanos() <= 0

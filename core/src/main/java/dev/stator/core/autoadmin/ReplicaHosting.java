@@ -21,12 +21,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** Asks nodes to host replicas until they do. */
+/** Asks nodes to host replicas until they confirm it. */
 final class ReplicaHosting {
     static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     static final long ASK_REST_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** How long to wait for the last replicas of groups that have a quorum, if they may come. */
+    /**
+     * How long the work waits for the last replicas of groups with a quorum, if their nodes are up.
+     */
     static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final AdminContext context;
@@ -42,12 +44,12 @@ final class ReplicaHosting {
         this.askAtNanos = beganNanos;
     }
 
-    /** Adds the partitions of a table; all replicas are missing as far as is known. */
+    /** Adds the partitions of a table. All their replicas count as missing. */
     void addTable(TableDescriptor table) {
         add(table.id(), table.partitions(), table.schema().local());
     }
 
-    /** The same for a global secondary index. */
+    /** Adds the partitions of a global secondary index. All their replicas count as missing. */
     void addIndex(SecondaryIndex.Placement index) {
         add(index.id(), index.partitions(), Optional.empty());
     }
@@ -68,7 +70,7 @@ final class ReplicaHosting {
         }
     }
 
-    /** Only these are missing. */
+    /** Restricts the missing replicas to these. */
     void onlyMissing(List<GroupReplica> replicas) {
         wanted.clear();
         wanted.addAll(replicas);
@@ -76,12 +78,12 @@ final class ReplicaHosting {
         missing.addAll(replicas);
     }
 
-    /** Whether all of these were missing when this began. */
+    /** Returns whether all these replicas were missing when the hosting began. */
     boolean wants(List<GroupReplica> replicas) {
         return wanted.containsAll(replicas);
     }
 
-    /** Those of these that nobody has said to host since this began. */
+    /** Returns those of the replicas that no node has confirmed since the hosting began. */
     List<GroupReplica> notHosted(List<GroupReplica> replicas) {
         return replicas.stream()
                 .filter(replica -> !wanted.contains(replica) || missing.contains(replica))
@@ -115,7 +117,9 @@ final class ReplicaHosting {
         }
     }
 
-    /** All replicas are there, or after a while a quorum of each group; and all have leaders. */
+    /**
+     * Returns whether every group has a leader, and all its replicas or, after a while, a quorum.
+     */
     boolean isEnough() {
         return areEnoughHosted() && areAllLed();
     }

@@ -31,7 +31,7 @@ record ResourcePolicy(@Nullable String document, long revision) {
         return Long.toString(revision);
     }
 
-    /** The revision of a policy that there is. */
+    /** Returns the policy's revision; empty if there is no policy, or it was deleted. */
     static Optional<String> presentRevisionId(@Nullable ResourcePolicy policy) {
         return policy == null || policy.document == null
                 ? Optional.empty()

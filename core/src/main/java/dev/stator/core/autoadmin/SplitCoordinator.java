@@ -24,23 +24,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Has partitions split.
+ * Plans splits, asks the partitions' leaders to make them, and records the outcome.
  *
  * <pre>
- * wanted ──► PLANNED: in the table's record, with the child's identifier; the leader is asked
- *               │ the parent's log has made it, or declined it for good
+ * wanted ──► PLANNED: stored in the table's record with the child's identifier; the leader is asked
+ *               │ the parent's log makes the split, or declines it finally
  *               ▼
- *            the record has the child, or has the plan no more
+ *            the plan is removed from the record, and a child that was made is added
  * </pre>
  *
- * A plan is stored before anybody hears of it, and goes only by the word of the parent's log. So
- * the record names every group that there may be, whoever leads the system group.
+ * A plan is stored before it is sent, and is removed only when the parent's log has decided. So the
+ * record names every group that may exist, whichever auto-admin leads.
  */
 final class SplitCoordinator {
-    /** Splits that are under way at a time. */
+    /** How many splits may be in progress at a time. */
     static final int SPLITS_MAX = 8;
 
-    /** For how long a partition that has declined is left alone. */
+    /** How long a partition is not asked again after it has declined a split. */
     static final long REST_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -49,12 +49,12 @@ final class SplitCoordinator {
     private final SplitSelector selector;
     private final Findings findings = new Findings();
 
-    /** Tables that have plans, or lack partitions. */
+    /** The tables that have planned splits, or too few partitions for their throughput. */
     private final SortedSet<TableId> tables = new TreeSet<>();
 
     private final Map<GroupId, Declined> declined = new TreeMap<>();
 
-    /** Children whose splits are decided, and on their way into the record. */
+    /** The children whose splits are decided and are being written to the record. */
     private final Set<GroupId> noting = new TreeSet<>();
 
     private int planned;
@@ -79,7 +79,7 @@ final class SplitCoordinator {
         return new PartitionReader(context, this).list(afterGroup);
     }
 
-    /** Why the partition has declined to split lately; empty where it has not. */
+    /** Returns why the partition has recently declined a split; empty if it has not. */
     String obstacle(GroupId group) {
         Declined last = declined.get(group);
         return last == null ? "" : last.obstacle();
@@ -92,7 +92,7 @@ final class SplitCoordinator {
                         .allMatch(record -> record.splits().isEmpty());
     }
 
-    /** The table is stored as this record. */
+    /** Called when a table's record was read or written. */
     void changed(TableRecord record) {
         if (record.splits().isEmpty() && selector.aheadOfDemand(record).isEmpty()) {
             tables.remove(record.id());
@@ -101,7 +101,7 @@ final class SplitCoordinator {
         }
     }
 
-    /** To be called with every tick, once all tables are known. */
+    /** Called with every tick, once the records are loaded. */
     void advance() {
         long nowNanos = context.nowNanos();
         if (lookAtNanos - nowNanos > 0 || context.records().level() < FeatureLevel.SPLITS) {
@@ -130,7 +130,9 @@ final class SplitCoordinator {
         }
     }
 
-    /** One that has none holds up no other. */
+    /**
+     * A split whose parent has no live leader does not count as in progress, so it blocks no other.
+     */
     private boolean hasLeader(PlannedSplit split) {
         return context.routes()
                 .find(split.parent())
@@ -158,7 +160,8 @@ final class SplitCoordinator {
                     new SplitDecided(split.parent(), split.child(), 0, "its index is gone"));
             return;
         }
-        // A stream that ends with its table does so once no router writes any more, not with this.
+        // A deleted table's stream must end only after routers stop writing, so the split does not
+        // carry that version.
         long version = record.status() == TableStatus.DELETING ? 0 : record.version();
         Optional<TableView> view =
                 place < 0
@@ -234,7 +237,9 @@ final class SplitCoordinator {
                 .findAny();
     }
 
-    /** Gives the child an identifier, and stores the plan. What fails is wanted again later. */
+    /**
+     * Allocates the child's identifier and stores the plan. A failed plan is requested again later.
+     */
     private final class PlanTask implements TaskQueue.Task {
         private final Wish wish;
 

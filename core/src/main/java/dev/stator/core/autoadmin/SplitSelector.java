@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which partitions are to be split, and where. */
+/** Selects the partitions to split, the keys at which to split them, and the children's leaders. */
 final class SplitSelector {
-    /** A split, before its child has an identifier. */
+    /** A wanted split, before its child has an identifier. */
     record Wish(TableId table, GroupId parent, PlacementKey key, String reason) {}
 
-    /** Of all indexes of a table: they are named in one entry of each of its partitions' logs. */
+    /** The most partitions of all indexes of a table. One log entry has to name them all. */
     static final int INDEX_PARTITIONS_MAX = 1_024;
 
     private final AdminContext context;
@@ -42,7 +42,9 @@ final class SplitSelector {
                         finding.key().map(key -> new Wish(table, finding.group(), key, reason)));
     }
 
-    /** Where a table or an index has fewer partitions than a new one of its throughput gets. */
+    /**
+     * Returns splits for a table or index with fewer partitions than a new one of its throughput.
+     */
     List<Wish> aheadOfDemand(TableRecord record) {
         TableSettings.Billing billing = record.table().settings().billing();
         List<Wish> wishes = new ArrayList<>(widest(record, record.table().partitions(), billing));
@@ -82,13 +84,13 @@ final class SplitSelector {
                 .toList();
     }
 
-    /** Of the hashes in a range. */
+    /** Returns half the width of the partition's range of hashes. */
     private static long halfWidth(PartitionDescriptor partition) {
         PlacementKey to = partition.range().to();
         return ((to == null ? -1 : to.hash()) - partition.range().from().hash()) >>> 1;
     }
 
-    /** Empty where the table or the group is not such that it can be split now. */
+    /** Returns the plan for a wish; empty if the state of the table or group forbids a split. */
     Optional<PlannedSplit> plan(Wish wish, TableRecord record, GroupId child) {
         List<PartitionDescriptor> partitions = record.table().allPartitions();
         boolean isSettled =
@@ -134,7 +136,10 @@ final class SplitSelector {
                 && !record.unhosted().contains(new GroupReplica(route.group(), member.node()));
     }
 
-    /** The member that leads the fewest partitions of the table; rather not the parent's leader. */
+    /**
+     * Returns the member that leads the fewest of the table's partitions; a tie goes against the
+     * parent's leader.
+     */
     private NodeId leastLeading(GroupRoute parent, TableRecord record) {
         Map<NodeId, Integer> leads = new HashMap<>();
         for (PartitionDescriptor partition : record.table().allPartitions()) {

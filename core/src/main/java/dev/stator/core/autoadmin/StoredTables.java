@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The records of all tables, put together from the items of the system group.
+ * Assembles the records of all tables from the items of the system group.
  *
- * <p>Other auto-admins may write meanwhile, so the order counts: first the parts, then the tables,
- * then the dropped ones. A part whose table is not found after it is then of a table that is no
- * more. A table that names a part which was not found has changed in between.
+ * <p>Other auto-admins may write meanwhile, so the order of reading matters: first the parts, then
+ * the tables, then the dropped tables. A part whose table is not found afterwards belongs to a
+ * deleted table. A table that names a part which was not found has changed in between.
  */
 final class StoredTables {
     private static final PartitionRequest.PageBounds PAGE =
@@ -43,7 +43,7 @@ final class StoredTables {
     private final NavigableMap<TableId, Stored> dropped = new TreeMap<>();
     private final Set<Version> incompleteBefore;
 
-    /** Never iterated. */
+    /** The versions of which this read lacks a part. The set is never iterated. */
     private final Set<Version> incomplete = new HashSet<>();
 
     private final List<TableRecord> hollow = new ArrayList<>();
@@ -74,7 +74,7 @@ final class StoredTables {
         partition.scan(PartItems.all(), PAGE_OF_PARTS, this::addPart, readTables);
     }
 
-    /** Whether a table has changed while it was read, so that all must be read again. */
+    /** Returns whether a table changed during the read, so that all must be read again. */
     boolean isTorn() {
         return isTorn;
     }
@@ -88,9 +88,9 @@ final class StoredTables {
     }
 
     /**
-     * After all parts.
+     * Adds a table's item. All parts must have been added before.
      *
-     * @throws MalformedEncodingException if a part of it is lost
+     * @throws MalformedEncodingException if a part of the table is lost
      */
     void addTable(Item item) {
         TableRecord record = SystemItems.decodeTable(item);
@@ -103,7 +103,9 @@ final class StoredTables {
         }
     }
 
-    /** After all tables. One that is still a table counts as that. */
+    /**
+     * Adds a dropped table's item, unless the table still exists. All tables must be added before.
+     */
     void addDropped(Item item) {
         TableRecord record = SystemItems.decodeTable(item);
         if (live.containsKey(record.id())) {
@@ -118,7 +120,8 @@ final class StoredTables {
     }
 
     /**
-     * Whether the same version was incomplete before the parts were read, so no change explains it.
+     * Returns whether the previous read lacked a part of the same version, so no change explains
+     * it.
      */
     private boolean isLacking(TableRecord record) {
         Version version = new Version(record.id(), record.version());
@@ -160,14 +163,14 @@ final class StoredTables {
     }
 
     /**
-     * Dropped tables whose parts are gone: the write of a deposed auto-admin came after another one
-     * had forgotten them.
+     * Returns the dropped tables whose parts are gone. A deposed auto-admin wrote them after its
+     * successor had forgotten them.
      */
     List<TableRecord> hollow() {
         return hollow;
     }
 
-    /** The parts that nothing will ever name again. */
+    /** Returns the parts that no record will ever name again. */
     List<PartName> unused() {
         Set<PartName> named = new HashSet<>();
         Stream.concat(live().stream(), dropped().stream())
@@ -177,7 +180,7 @@ final class StoredTables {
                 .toList();
     }
 
-    /** The write of the table's item that is to name it may be on its way. */
+    /** Returns whether a write of the table's item that names the part may still be in flight. */
     private boolean mayYetBeNamed(PartName name) {
         Stored table = live.get(name.table());
         return table != null && name.version() > table.record().version();

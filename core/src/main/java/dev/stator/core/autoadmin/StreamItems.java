@@ -17,23 +17,23 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * The streams of a table within its item in the system group, as bytes on disk: changed only so
- * that older versions can be read.
+ * Encodes the streams of a table within its item in the system group. This is a stored format:
+ * every earlier version must stay readable.
  *
  * <pre>
  * Label, ViewType, Enabled, CreatedAtMillis
  * EndedAtMillis     only once all partitions know that the stream is disabled
- * Bounds            of each partition, once all know the stream: SinceLsn, and UntilLsn unless open.
- *                   Where its first shard is not the only one that it ever had, also
- *                     OpenedAtMillis                      of the first shard that is left
+ * Bounds            an entry for each partition, once all know the stream: SinceLsn, and UntilLsn
+ *                   unless it is open. A partition that has had more than one shard also has
+ *                     OpenedAtMillis                      of its first remaining shard
  *                     ParentGroup, ParentOpenedAtMillis   of the shard before that one
- *                     Later                               SinceLsn and OpenedAtMillis of each other
- *                   Nothing of a partition that was split off after the stream had ended
- * Tags              a list of keys and values in turn, where it has any; from feature level 9 on
- * Policy, PolicyRevision   as of a table; from feature level 9 on
+ *                     Later                               SinceLsn and OpenedAtMillis of the others
+ *                   The entry is empty for a partition split off after the stream had ended
+ * Tags              keys and values alternating, if there are any; from feature level 9 on
+ * Policy, PolicyRevision   as for a table; from feature level 9 on
  * </pre>
  *
- * Where partitions are items of their own, Bounds is empty, and each of them has its entry.
+ * If the partitions are items of their own, Bounds is empty, and each partition holds its entry.
  */
 final class StreamItems {
     private static final String LABEL = "Label";
@@ -137,9 +137,9 @@ final class StreamItems {
     }
 
     /**
-     * Reads what {@link #encode} made.
+     * Decodes the result of {@link #encode}.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the values have another form
      */
     static List<StreamRecord> decode(List<AttributeValue> encoded) {
         List<StreamRecord> streams = new ArrayList<>();

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Tells of streams, those of dropped tables too. Answers from the records of tables, once they are
- * certain that this auto-admin still leads: streams of one account may be in many items.
+ * Describes and lists streams, including those of dropped tables. The streams of one account may
+ * lie in many items, so it answers from the records in memory after confirming the leadership.
  */
 final class StreamReader {
     private static final Comparator<StreamName> ORDER =
@@ -34,9 +34,7 @@ final class StreamReader {
         this.retention = retention;
     }
 
-    /**
-     * A stream as far as it may be read, and the record of its table, which may be a dropped one.
-     */
+    /** The readable part of a stream, and the record of its table, which may be a dropped table. */
     record Found(TableRecord table, StreamRecord stream) {
         StreamDescriptor described() {
             return stream.describe(table.table());
@@ -44,8 +42,8 @@ final class StreamReader {
     }
 
     /**
-     * Only routers below feature level 6 ask so, and those that have just been sent on by such a
-     * node.
+     * Answers the request that routers send below feature level 6, or just after a node of such a
+     * level has redirected them.
      */
     void describe(DescribeStream request, Consumer<AdminResponse> reply) {
         ask(
@@ -71,9 +69,9 @@ final class StreamReader {
     }
 
     /**
-     * Finds a stream among the records that this auto-admin remembers.
+     * Finds a stream among the records in memory.
      *
-     * @throws ApiException if there is none of that name
+     * @throws ApiException if no stream has that name
      */
     Found find(String accountId, StreamName name) {
         Found found = streams(accountId, Optional.of(name.tableName())).get(name);

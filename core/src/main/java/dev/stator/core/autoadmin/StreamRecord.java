@@ -15,13 +15,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What auto-admin keeps of a stream of a table.
+ * Auto-admin's record of one stream of a table.
  *
- * @param settings enabled until the stream is disabled, or its table deleted
- * @param createdAtMillis since 1970
- * @param endedAtMillis when all partitions knew that it is disabled; null until then
- * @param bounds of the shards of each partition, in their order; empty until all partitions know
- *     the stream
+ * @param settings enabled until the stream is disabled or its table is deleted
+ * @param createdAtMillis the time of creation, since 1970
+ * @param endedAtMillis when all partitions knew that the stream is disabled; null until then
+ * @param bounds the stream shards of each partition, in the order of the partitions; empty until
+ *     all partitions know the stream
  */
 record StreamRecord(
         TableSettings.Stream settings,
@@ -41,7 +41,7 @@ record StreamRecord(
         return settings.label();
     }
 
-    /** Whether all partitions know the stream as it is to be. */
+    /** Returns whether all partitions know that the stream has begun or, if disabled, has ended. */
     boolean isSettled() {
         return settings.enabled() ? !bounds.isEmpty() : endedAtMillis != null;
     }
@@ -55,13 +55,15 @@ record StreamRecord(
                 resource);
     }
 
-    /** The end of a partition that does not tell it: the stream is to hold all that it wrote. */
+    /**
+     * Returns the bounds for a partition that does not answer: the stream keeps all that it wrote.
+     */
     StreamBounds untoldBounds(int partition) {
         long since = partition < bounds.size() ? bounds.get(partition).last().sinceLsn() : 0;
         return new StreamBounds(label(), since, StreamBounds.UNTOLD);
     }
 
-    /** All partitions have answered with these bounds of their last shards. */
+    /** Returns the stream after all partitions have reported these bounds of their last shards. */
     StreamRecord settled(List<StreamBounds> known, long nowMillis) {
         if (isSettled()) {
             return this;
@@ -78,9 +80,9 @@ record StreamRecord(
     }
 
     /**
-     * Some partitions have told of their last shards.
+     * Returns the stream after some partitions have reported their last shards.
      *
-     * @param table whose stream it is
+     * @param table the table of the stream
      */
     StreamRecord with(Map<GroupId, StreamBounds> told, TableDescriptor table, long nowMillis) {
         if (endedAtMillis != null) {
@@ -96,7 +98,7 @@ record StreamRecord(
         return with(lines);
     }
 
-    /** The shard that takes the records of the partition at this place, if any does. */
+    /** Returns the open stream shard of the partition at this index, if it has one. */
     Optional<StreamBounds> openShard(int partition) {
         return bounds.isEmpty() || !bounds.get(partition).isOpen()
                 ? Optional.empty()
@@ -107,7 +109,10 @@ record StreamRecord(
                                 StreamBounds.OPEN));
     }
 
-    /** The partition at this place was split at an LSN: two shards go on from its open one. */
+    /**
+     * Returns the stream after a split of the partition at this index: its open shard gets two
+     * children.
+     */
     StreamRecord split(int partition, GroupId parent, long lsn, long nowMillis) {
         if (bounds.isEmpty()) {
             return this;
@@ -126,10 +131,10 @@ record StreamRecord(
     }
 
     /**
-     * What of the stream may still be read; empty for nothing.
+     * Returns the part of the stream that is still readable; empty if none is.
      *
-     * @param table whose stream it is
-     * @param sinceMillis records from before that time are too old
+     * @param table the table of the stream
+     * @param sinceMillis records from before this time have expired
      */
     Optional<StreamRecord> since(long sinceMillis, TableDescriptor table) {
         if (endedAtMillis != null && endedAtMillis <= sinceMillis) {
@@ -151,7 +156,7 @@ record StreamRecord(
         return new StreamRecord(settings, createdAtMillis, endedAtMillis, bounds, changed);
     }
 
-    /** Returns the time in the id of its youngest shard. */
+    /** Returns the time in the id of the stream's youngest shard. */
     long lastOpenedAtMillis() {
         return bounds.stream()
                 .flatMap(line -> line.openings().stream())

@@ -8,9 +8,9 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients attach to the ARN of a stream.
+ * The tags and the policy that clients attach to the ARN of a stream.
  *
- * @param policy null where the stream never had one
+ * @param policy null if the stream never had one
  */
 record StreamResource(SequencedMap<String, String> tags, @Nullable ResourcePolicy policy) {
     static final StreamResource NONE = new StreamResource(new LinkedHashMap<>(), null);

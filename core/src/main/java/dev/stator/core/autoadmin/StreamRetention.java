@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets go of streams and shards that ended so long ago that nobody may read them any more, and with
- * them of the tables that were dropped.
+ * Forgets the streams and stream shards whose retention period is over, and the dropped tables that
+ * have no readable stream left.
  */
 final class StreamRetention {
-    /** Dropped tables that are kept; beyond that the oldest are forgotten early. */
+    /** How many dropped tables are kept. Beyond that the oldest are forgotten early. */
     static final int MAX_DROPPED = 10_000;
 
-    /** Changes that are made one after the other before clients' requests have their turn. */
+    /** How many changes are queued in a row before clients' requests get their turn. */
     static final int CHANGES_MAX = 10;
 
     private static final long LOOK_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -28,7 +28,7 @@ final class StreamRetention {
         this.lookAtNanos = context.nowNanos();
     }
 
-    /** The streams of a table, as far as they may be read. */
+    /** Returns the parts of a table's streams that are still readable. */
     List<StreamRecord> kept(TableRecord record) {
         long sinceMillis = context.wallMillis() - context.periods().streams().retentionMillis();
         return record.streams().stream()
@@ -36,7 +36,7 @@ final class StreamRetention {
                 .toList();
     }
 
-    /** To be called with every tick, once all tables are known. */
+    /** Called with every tick, once the records are loaded. */
     void enforce() {
         boolean isIdle = underWay == 0 && context.tasks().queued() == 0;
         if (!isIdle || lookAtNanos - context.nowNanos() > 0) {
@@ -54,12 +54,12 @@ final class StreamRetention {
                 context.tasks().submit(new ForgetTask(record));
             }
         }
-        if (underWay < CHANGES_MAX) { // Else there may be more.
+        if (underWay < CHANGES_MAX) { // At the bound, more may be due at once.
             lookAtNanos = context.nowNanos() + LOOK_EVERY_NANOS;
         }
     }
 
-    /** Dropped tables that are not to be kept any longer. */
+    /** Returns the dropped tables that are to be forgotten. */
     private List<TableRecord> outdated() {
         List<TableRecord> oldestFirst = new ArrayList<>(context.tables().dropped());
         oldestFirst.sort(Comparator.comparingLong(StreamRetention::endedAtMillis));
@@ -73,7 +73,7 @@ final class StreamRetention {
         return outdated;
     }
 
-    /** When the last stream of a dropped table ended. */
+    /** Returns when the last stream of a dropped table ended. */
     private static long endedAtMillis(TableRecord dropped) {
         long latest = 0;
         for (StreamRecord stream : dropped.streams()) {
@@ -83,7 +83,7 @@ final class StreamRetention {
         return latest;
     }
 
-    /** Empty where all of the table's streams is kept. */
+    /** Returns the record without its expired streams and shards; empty if none has expired. */
     private Optional<TableRecord> withoutForgotten(TableRecord record) {
         List<StreamRecord> kept = kept(record);
         return kept.equals(record.streams())

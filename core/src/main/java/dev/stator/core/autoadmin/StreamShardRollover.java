@@ -16,32 +16,35 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the shards of streams once they are old, so that others go on from them.
+ * Closes stream shards when they are old, so that new shards succeed them.
  *
  * <pre>
- * OPEN ──old──► ASKED: the leader of the partition is to put the end into its log
- *                 │ it tells where the next shard begins
+ * OPEN ──old──► ASKED: the partition's leader is asked to write the end into its log
+ *                 │ the leader reports where the next shard begins
  *                 ▼
- *               TOLD: that goes into the record of the table
+ *               TOLD: the next shard is written to the table's record
  * </pre>
  *
- * The log says where a shard ends, so that no reader can have got beyond; the record says it to
- * whoever looks for the next shard. A reader that is at the end before the record has it is told of
- * no end yet. A partition is asked to end the shard that the record has as its last one: so it is
- * one shard ahead of the record at most, whatever is lost on the way.
+ * The log decides where a shard ends, so no reader can have passed the end. The record tells
+ * readers which shard follows. A reader that reaches the end before the record has it sees an open
+ * shard. A partition is only asked to end the shard that the record has as its last, so it is at
+ * most one shard ahead of the record, even if messages are lost.
  */
 final class StreamShardRollover {
     private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Partitions that are asked at a time; the others have their turn afterwards. */
+    /** How many partitions are asked at a time; the others follow later. */
     static final int ASKED_MAX = 100;
 
-    /** A partition with so many shards of one stream ends none before the first is forgotten. */
+    /** A partition with so many shards of one stream closes none until its first is forgotten. */
     static final int SHARDS_MAX = 100;
 
     private static final long LOOK_EVERY_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
 
-    /** Shards that are to live for a short time may become so much older, as a part of it. */
+    /**
+     * Shards are examined so often per lifetime, so a short lifetime is exceeded by a tenth at
+     * most.
+     */
     private static final int LOOKS_PER_SHARD = 10;
 
     private final AdminContext context;
@@ -59,7 +62,7 @@ final class StreamShardRollover {
         private final TableId table;
         private final StreamBounds shard;
 
-        /** The one that goes on from it; null until the partition has told. */
+        /** The shard that succeeds it; null until the partition has reported it. */
         private @Nullable StreamBounds next;
 
         Ending(TableId table, StreamBounds shard) {
@@ -75,7 +78,7 @@ final class StreamShardRollover {
         this.askAtNanos = context.nowNanos();
     }
 
-    /** To be called with every tick, once all tables are known. */
+    /** Called with every tick, once the records are loaded. */
     void advance() {
         long now = context.nowNanos();
         if (lookAtNanos - now <= 0 && context.records().level() >= FeatureLevel.NODES_JOIN) {
@@ -125,7 +128,7 @@ final class StreamShardRollover {
                                         ending.shard.sinceLsn())));
     }
 
-    /** A partition has told of the last shard of its table's stream. */
+    /** Takes a partition's report of its last stream shard. */
     void defined(TableDefined answer) {
         Ending ending = endings.get(answer.group());
         if (ending == null) {
@@ -140,7 +143,7 @@ final class StreamShardRollover {
                 });
     }
 
-    /** Puts what partitions have told into the records of their tables, one after the other. */
+    /** Writes the reported shards to the records of their tables, one table after the other. */
     private void note() {
         Optional<TableId> next =
                 endings.values().stream()
@@ -155,7 +158,8 @@ final class StreamShardRollover {
         context.change(
                 next.get(),
                 record -> {
-                    noted.putAll(toldOf(record.id())); // What came while others had their turn.
+                    noted.putAll(
+                            toldOf(record.id())); // More may have arrived while the task waited.
                     return record.withShards(noted, context.wallMillis());
                 },
                 () -> {

@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who is to be a member in the place of whom, one after the other:
+ * Decides, one step at a time, which node takes the place of a member that is away or drained.
  *
  * <pre>
  * STORAGE ──away for a while──► ABSENT, and a log replica stands in ──back──► STORAGE, and the log replica goes
  *    │                             │ away for long, or only one member has the items
- *    │ leaves                      ▼
- *    └──► another one          the log replica gets the items, or another one does
+ *    │ drained                     ▼
+ *    └──► another node         the log replica, or another node, gets the items
  * </pre>
  *
- * A successor is in a zone where no other member is: on a node with room, in another rack than one
- * that is away, that is not busy, and has the fewest replicas, in this order of weight. Where there
- * is none, nothing changes. Log replicas go to nodes that host nothing else, where there are any;
- * these never get items.
+ * A successor lies in a zone without another member. The criteria, the weightiest first: it has
+ * room, it is not in the rack of the node that is away, it is not busy, and it has the fewest
+ * replicas. Without a candidate nothing changes. Log replicas go to nodes with only the role log,
+ * if there are any; those nodes never get items.
  *
- * <p>A leader may take the vote from a member before its stand-in has one. Where that change is not
- * completed, the group is given a third voter before anything else.
+ * <p>A leader may take the vote from a member before its stand-in has one. If that change is not
+ * completed, the group first gets a third voter.
  */
 final class Succession {
     private final Nodes nodes;
@@ -35,25 +35,27 @@ final class Succession {
     private final Load load;
     private final Headroom headroom;
 
-    /** What is known of the nodes. */
+    /** The state of the nodes. */
     interface Nodes {
         List<ClusterNode> all();
 
         /**
-         * Whether a node is to lose its replicas to others: it leaves, or has been away for long.
+         * Returns whether the node's replicas must move for good: it is drained, or away for long.
          */
         boolean isGivenUp(NodeId node);
 
-        /** Whether a node does not answer, if only since a moment. */
+        /** Returns whether the node does not answer, however briefly. */
         boolean isAway(NodeId node);
 
-        /** Whether others stand in for a node, which may yet come back. */
+        /**
+         * Returns whether the node has been away long enough to get stand-ins. It may still return.
+         */
         boolean isAbsent(NodeId node);
 
-        /** Whether a node is there, and stays. */
+        /** Returns whether the node may get replicas: it is neither away nor given up. */
         boolean mayTake(NodeId node);
 
-        /** Why a node is given up, for people. */
+        /** Returns why the node is given up, as operators see it. */
         default String reasonOfEnd(NodeId node) {
             return "it is gone";
         }
@@ -66,12 +68,12 @@ final class Succession {
     /**
      * A change of a group's members.
      *
-     * @param reason for people
+     * @param reason the cause, as operators see it
      */
     record Step(List<Member> members, String reason) {}
 
     /**
-     * @param hasStandIns whether every node knows log replicas
+     * @param hasStandIns whether the feature level allows log replicas
      */
     Succession(Nodes nodes, boolean hasStandIns, Load load, Headroom headroom) {
         this.nodes = nodes;
@@ -80,7 +82,7 @@ final class Succession {
         this.headroom = headroom;
     }
 
-    /** What a group is to have next; empty where it may stay as it is. */
+    /** Returns the next change of a group's members; empty if it needs none. */
     Optional<Step> next(List<Member> present) {
         return completed(present)
                 .or(() -> stoodInFor(present))
@@ -93,7 +95,7 @@ final class Succession {
         return present.stream().filter(Member::votes).count() < Placement.REPLICAS;
     }
 
-    /** The vote that is lacking goes to a member that is back, or else to another node. */
+    /** Gives a missing vote to an absent member that has returned, or else to another node. */
     private Optional<Step> completed(List<Member> present) {
         if (!hasStandIns || !lacksVoter(present)) {
             return Optional.empty();
@@ -120,7 +122,7 @@ final class Succession {
                 });
     }
 
-    /** One that is back takes its place again, and one that is given up leaves it for good. */
+    /** Restores an absent member that has returned, or removes one that is given up. */
     private Optional<Step> awaitedNoMore(List<Member> present) {
         for (Member absent : absent(present)) {
             boolean isBack = nodes.mayTake(absent.node());
@@ -149,8 +151,8 @@ final class Succession {
     }
 
     /**
-     * Before all that copies items: a stand-in votes within seconds, and a node that has lost its
-     * disk is given nothing while a voter is silent.
+     * Adds a stand-in. This precedes every step that copies items: a stand-in votes within seconds,
+     * and a node that has lost its disk is not refilled while a voter is silent.
      */
     private Optional<Step> stoodInFor(List<Member> present) {
         return present.stream()
@@ -193,7 +195,9 @@ final class Succession {
                                         .formatted(node)));
     }
 
-    /** Whether the group would lose items with one more disk, or could not be led without it. */
+    /**
+     * Returns whether only one reachable member has the items, so one more failure would lose them.
+     */
     private boolean isStoredOnce(List<Member> present) {
         return present.stream()
                         .filter(member -> member.role() == Role.STORAGE)
@@ -202,7 +206,7 @@ final class Succession {
                 == 1;
     }
 
-    /** Gives the items to a log replica, though the member that it stands in for may come back. */
+    /** Turns a stand-in into a storage replica, although the absent member may still return. */
     private Optional<Step> filled(List<Member> present) {
         for (Member absent : absent(present)) {
             Optional<Member> standIn = standIn(absent, present);
@@ -223,7 +227,7 @@ final class Succession {
         return present.stream().filter(member -> member.role() == Role.ABSENT).toList();
     }
 
-    /** The members without one that is awaited: there are items in the place of its stand-in. */
+    /** Returns the members without the absent one, and with a storage replica for its stand-in. */
     private static List<Member> without(
             Member absent, Optional<Member> standIn, Optional<NodeId> next, List<Member> present) {
         List<Member> wanted = new ArrayList<>(present);
@@ -234,8 +238,8 @@ final class Succession {
     }
 
     /**
-     * Which log replica makes way for a member: the one in its zone, so that no two members are in
-     * one; else any that is not in the zone of another absent member.
+     * Returns the log replica that stands in for an absent member: the one in its zone, so that no
+     * two members share a zone; otherwise one that is in no absent member's zone.
      */
     private Optional<Member> standIn(Member absent, List<Member> present) {
         List<Member> standIns =
@@ -260,8 +264,8 @@ final class Succession {
     }
 
     /**
-     * Where the items go that a log replica lacks: to its node, or where that is gone as well, or
-     * hosts logs only, or is nearly full, to another one.
+     * Returns the node that gets the items in place of a stand-in. That is the stand-in's own node,
+     * unless it is absent, given up, without the role storage, or nearly full.
      */
     private Optional<NodeId> placeOf(Member standIn, List<Member> present) {
         NodeId node = standIn.node();
@@ -279,9 +283,10 @@ final class Succession {
     }
 
     /**
-     * Who takes the place of a member. A log replica may be where one is that is awaited.
+     * Returns the node that takes a member's place. A log replica may share the zone of an absent
+     * member.
      *
-     * @param role that the successor gets
+     * @param role the role that the successor gets
      */
     private Optional<NodeId> successor(Member gone, Role role, List<Member> present) {
         List<Member> staying =
@@ -292,7 +297,7 @@ final class Succession {
         return fittest(staying, role, present, Optional.of(gone));
     }
 
-    /** Of the nodes that are no members, and in no zone of those that stay. */
+    /** Returns the fittest node that is not a member and shares no zone with a staying member. */
     private Optional<NodeId> fittest(
             List<Member> staying, Role role, List<Member> present, Optional<Member> gone) {
         List<String> zones =

@@ -30,32 +30,33 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items of the system group, as bytes on disk: changed only so that older versions can be read.
+ * Encodes the items of the system group. This is a stored format: every earlier version must stay
+ * readable.
  *
  * <pre>
  * pk "table"    sk account "/" name    a table: TableDescriptorCodec's attributes, and
  *                                      RecordVersion, WriteId, Unhosted, OnDemandSwitches,
  *                                      Policy (none once deleted), PolicyRevision;
- *                                      Streams (StreamItems) where it has any, and Undefined (true)
- *                                      while partitions may not know its present settings;
- *                                      Splits (PlannedSplit) while any is under way.
- *                                      Where it has Pages (PartItems), its partitions and their
- *                                      shards are not in it: so from feature level 6 on, once it
- *                                      has changed
+ *                                      Streams (StreamItems) if it has any; Undefined (true)
+ *                                      while partitions may not know its definition;
+ *                                      Splits (PlannedSplit) while any is in progress.
+ *                                      From feature level 6 on, a table that has changed has
+ *                                      Pages (PartItems) in place of its partitions and their
+ *                                      stream shards
  * pk "part"                            a partition, or a page that names partitions: PartItems
  * pk "dropped"  sk account "/" name "/" table identifier
- *                                      a table that is no more, as it was, while its streams may
- *                                      be read; the same attributes
- * pk "level"    sk "cluster"           Level (FeatureLevel), WriteId; none where it is the first;
+ *                                      a deleted table whose streams are still readable; the
+ *                                      attributes of a table
+ * pk "level"    sk "cluster"           Level (FeatureLevel), WriteId; no item at the first level;
  *                                      NamedSinceMillis (ClusterLevel) from level 9 on
- * pk "nodes"    sk "cluster"           Nodes (NodeItems), RecordVersion, WriteId; none where the
- *                                      nodes are those that the cluster began with
+ * pk "nodes"    sk "cluster"           Nodes (NodeItems), RecordVersion, WriteId; no item while
+ *                                      the nodes are the founders
  * pk "events"   sk "cluster"           Events (EventList), RecordVersion, WriteId
  * pk "counter"  sk "ids"               NextTable, NextGroup, RecordVersion, WriteId
  * </pre>
  *
- * WriteId names the write that made the item: who does not know whether a write of his took place
- * finds out by it.
+ * WriteId names the write that stored the item. By it a writer finds out whether a write with an
+ * unknown outcome took effect.
  */
 final class SystemItems {
     static final String PARTITION_KEY = "pk";
@@ -93,7 +94,7 @@ final class SystemItems {
 
     static final PlacementKey COUNTERS_KEY = PlacementKey.of(COUNTERS, IDS);
 
-    /** Holds where there is no such item. */
+    /** The condition that the item does not exist. */
     static final Condition ABSENT =
             new Condition.AttributeNotExists(DocumentPath.of(PARTITION_KEY));
 
@@ -130,7 +131,7 @@ final class SystemItems {
                 nodes -> hasVersion(nodes.version()));
     }
 
-    /** Sorts as the items do: by account, then by the UTF-8 bytes of the name. */
+    /** Returns a table's sort key, which orders by account and then by the name's UTF-8 bytes. */
     static String sortKey(String accountId, String tableName) {
         return accountId + "/" + tableName;
     }
@@ -143,7 +144,7 @@ final class SystemItems {
         return ItemCollection.of(TABLES).all();
     }
 
-    /** Of a table that is no more; another one of its name has another key. */
+    /** Returns the key of a dropped table. It holds the identifier, because names are reused. */
     static PlacementKey droppedKey(TableRecord record) {
         return PlacementKey.of(DROPPED, new AttributeValue.S(droppedSortKey(record)));
     }
@@ -157,14 +158,14 @@ final class SystemItems {
         return ItemCollection.of(DROPPED).all();
     }
 
-    /** The key of an item that was read. */
+    /** Returns the key of an item that was read. */
     static PlacementKey keyOf(Item item) {
         return PlacementKey.of(
                 new AttributeValue.S(string(item, PARTITION_KEY)),
                 new AttributeValue.S(sortKey(item)));
     }
 
-    /** The tables of an account whose names come after the given one. */
+    /** Returns the key range of an account's tables whose names follow the given one. */
     static Optional<KeyRange> tablesOf(String accountId, Optional<String> startAfter) {
         ItemCollection tables = ItemCollection.of(TABLES);
         KeyRange all = tables.beginsWith(new AttributeValue.S(sortKey(accountId, "")));
@@ -176,7 +177,7 @@ final class SystemItems {
     }
 
     /**
-     * @param parts the items that hold its partitions, where it does not hold them itself
+     * @param parts the items that hold the table's partitions; none if its own item holds them
      */
     static Item encode(TableRecord record, TableParts parts, String writeId) {
         if (parts.pages().isEmpty()) {
@@ -192,7 +193,7 @@ final class SystemItems {
         return item.toItem();
     }
 
-    /** With all its partitions. */
+    /** Encodes a table with all its partitions in one item. */
     static Item encode(TableRecord record, String writeId) {
         AttributesBuilder item = new AttributesBuilder(32);
         item.put(PARTITION_KEY, TABLES);
@@ -232,7 +233,7 @@ final class SystemItems {
         return item.toItem();
     }
 
-    /** A table that is no more. */
+    /** Encodes the item of a dropped table. */
     static Item encodeDropped(TableRecord record, TableParts parts, String writeId) {
         AttributesBuilder item = new AttributesBuilder(32);
         encode(record, parts, writeId).attributes().forEach(item::put);
@@ -259,9 +260,9 @@ final class SystemItems {
     }
 
     /**
-     * Reads what {@link #encode} made; without the partitions where these are items of their own.
+     * Decodes a table's item. The result lacks the partitions if they are items of their own.
      *
-     * @throws MalformedEncodingException if it is not that
+     * @throws MalformedEncodingException if the item has another form
      */
     static TableRecord decodeTable(Item item) {
         List<GroupReplica> unhosted = new ArrayList<>();
@@ -290,7 +291,7 @@ final class SystemItems {
         return record.withUnknown(unknown(item, encode(record, "")));
     }
 
-    /** What an item has that this version does not write. */
+    /** Returns the attributes of an item that this version does not write. */
     private static Item unknown(Item item, Item known) {
         AttributesBuilder unknown = new AttributesBuilder();
         item.attributes()
@@ -381,12 +382,12 @@ final class SystemItems {
         return version == 0 ? ABSENT : equal(RECORD_VERSION, version);
     }
 
-    /** Holds where this level is in force. */
+    /** Returns the condition that this level is in force. */
     private static Condition hasLevel(int level) {
         return level == FeatureLevel.FIRST ? ABSENT : equal(LEVEL, level);
     }
 
-    /** Holds where the table's item is the one that was read: of the same table, and unchanged. */
+    /** Returns the condition that the item still holds this version of this table. */
     static Condition unchanged(TableRecord record) {
         return new Condition.And(
                 List.of(
@@ -394,7 +395,7 @@ final class SystemItems {
                         equal(RECORD_VERSION, record.version())));
     }
 
-    /** Holds where there is no item of the table, or one of an earlier version. */
+    /** Returns the condition that the item does not exist, or holds an earlier version. */
     static Condition before(TableRecord record) {
         Condition earlier =
                 new Condition.Comparison(
@@ -437,7 +438,7 @@ final class SystemItems {
         throw new MalformedEncodingException("not a string: " + name);
     }
 
-    /** Empty where an older version did not write it. */
+    /** Returns the elements of a list; none if an older version did not write the attribute. */
     static List<AttributeValue> list(Item item, String name) {
         return switch (item.get(name)) {
             case null -> List.of();

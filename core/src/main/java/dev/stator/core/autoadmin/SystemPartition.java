@@ -19,12 +19,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Calls the replica of the system group on this node. Only its leader does what is asked, so an
- * auto-admin that was deposed can neither read nor change anything, whatever it believes. Each call
- * names its term, and the replica refuses it where it leads in another one.
+ * Calls this node's replica of the system group. Only the leader serves calls, so a deposed
+ * auto-admin can neither read nor write. Each call names its term, and a replica that leads in
+ * another term refuses it.
  */
 final class SystemPartition {
-    /** A call that is not answered after this is lost: its outcome is not known. */
+    /** A call that is not answered within this time counts as lost, with an unknown outcome. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The pause before a call that the system group did not serve is retried. */
@@ -37,7 +37,7 @@ final class SystemPartition {
     private final LongSupplier callIds;
     private final Consumer<Envelope> send;
 
-    /** In the order of their deadlines. */
+    /** The calls in flight, in the order of their deadlines. */
     private final Map<Long, Call> calls = new LinkedHashMap<>();
 
     private boolean inDoubt;
@@ -54,7 +54,7 @@ final class SystemPartition {
         call(self.node(), request, then);
     }
 
-    /** Asks another node for what it knows besides its replicas. */
+    /** Sends the call to the given node, for requests that a node answers without a replica. */
     void call(NodeId node, PartitionRequest<?> request, Consumer<PartitionResponse> then) {
         long callId = callIds.getAsLong();
         calls.put(callId, new Call(agenda.nowNanos() + TIMEOUT_NANOS, then));

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells all partitions of a table what it is like, as one version of its record says, and hears
- * from them how far its indexes are, and where its stream begins and ends. Goes on asking until it
- * is let go of.
+ * Sends the definition in one version of a table's record to all its partitions. Their answers say
+ * which indexes are backfilled, and where the stream begins and ends. It asks for as long as its
+ * work calls {@link #ask}.
  */
 final class TableDefining {
     static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -49,7 +49,7 @@ final class TableDefining {
         }
     }
 
-    /** Partitions may be split meanwhile. */
+    /** Returns the current record, because partitions may have been split meanwhile. */
     private TableRecord present() {
         return context.tables().find(began.id()).orElse(began);
     }
@@ -75,13 +75,15 @@ final class TableDefining {
         }
     }
 
-    /** All partitions know the table as it is in the record. */
+    /** Returns whether all partitions have confirmed the definition. */
     boolean isKnown() {
         TableRecord record = present();
         return answers.size() == record.table().partitions().size() && !record.mayLackPartition();
     }
 
-    /** Whether a partition that has not answered lacks the nodes to have a leader at present. */
+    /**
+     * Returns whether a partition that has not answered has too few live nodes to elect a leader.
+     */
     boolean lacksNodes() {
         for (PartitionDescriptor partition : present().table().partitions()) {
             if (answers.containsKey(new GroupId(partition.groupId()))) {
@@ -96,7 +98,7 @@ final class TableDefining {
         return false;
     }
 
-    /** All that was in the table before is in the index. */
+    /** Returns whether every partition has sent all its existing items to the index. */
     boolean isBackfilled(TableId index) {
         if (!isKnown()) {
             return false;
@@ -109,7 +111,9 @@ final class TableDefining {
         return true;
     }
 
-    /** Notes in the table's record that all partitions know it, and what they answered. */
+    /**
+     * Returns the record marked as defined, with the stream bounds that the partitions reported.
+     */
     TableRecord noted(TableRecord record) {
         StreamRecord stream = record.latestStream();
         List<StreamBounds> bounds = new ArrayList<>();

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives identifiers, partitions and members to a table that has none, and to those of its global
- * secondary indexes that have none. An index has as many partitions as a table of its throughput.
+ * Assigns identifiers, partitions and members to a new table and to new global secondary indexes.
+ * An index gets as many partitions as a table of its throughput.
  */
 final class TableLayout {
     private final Placement placement;
@@ -34,7 +34,7 @@ final class TableLayout {
         this.shards = context.host().shardsOfEachTable();
     }
 
-    /** The identifiers that are left when these are given. */
+    /** Returns the counters after the identifiers that this layout has used. */
     Counters left() {
         return first.after(tables, groups);
     }
@@ -56,7 +56,7 @@ final class TableLayout {
         return partitions;
     }
 
-    /** The table with all its indexes in their places. */
+    /** Returns the table with partitions for every index that has none. */
     TableDescriptor withIndexes(TableDescriptor table) {
         List<SecondaryIndex.Global> placed = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {

@@ -15,30 +15,30 @@ import java.util.stream.Stream;
  * </pre>
  *
  * A change writes new parts beside the old ones, and then the table's item on the condition that it
- * is unchanged. That one write is the change: before it nothing names the new parts, after it
- * nothing names the replaced ones.
+ * is unchanged. That one write commits the change: before it no item names the new parts, and after
+ * it none names the replaced ones.
  *
- * <p>A version names parts of the version before it, and parts that were written for itself. So a
- * part that a version does not name, and that was not written for a later one, is never named
- * again. Anybody may delete it at any time, a deposed auto-admin too. A table is created with its
- * partitions in its own item, so parts without a table are of one that is no more.
+ * <p>A version names only parts of the previous version and parts written for itself. So a part
+ * that a version does not name, and that was not written for a later version, is never named again.
+ * Any auto-admin may delete it at any time, even a deposed one. A table is created with its
+ * partitions in its own item, so parts without a table belong to a deleted one.
  *
- * @param partitions in the order of their groups
+ * @param partitions the partitions, in the order of their groups
  */
 record TableParts(List<PartName> pages, List<Named> partitions) {
-    /** Of a record whose item holds the partitions itself. */
+    /** The parts of a record whose item holds the partitions itself. */
     static final TableParts NONE = new TableParts(List.of(), List.of());
 
-    /** Names of a page: 3.5 KB. The table's item grows by 14 bytes with each page. */
+    /** So many names fill a page of 3.5 KB. The table's item grows by 14 bytes with each page. */
     static final int PAGE_PARTITIONS = 256;
 
     record Named(PartName name, PartitionPart part) {}
 
     /**
-     * The way to the parts of another version.
+     * The difference to the parts of another version.
      *
-     * @param added to be written before the table's item
-     * @param replaced to be deleted after it
+     * @param added the items to write before the table's item
+     * @param replaced the parts to delete after it
      */
     record Change(TableParts after, List<Item> added, List<PartName> replaced) {}
 
@@ -46,7 +46,7 @@ record TableParts(List<PartName> pages, List<Named> partitions) {
         return Stream.concat(pages.stream(), partitions.stream().map(Named::name)).toList();
     }
 
-    /** To those of a later version of the record. */
+    /** Returns the change from these parts to those of a later version of the record. */
     Change changeTo(TableRecord record) {
         List<Item> added = new ArrayList<>();
         List<PartName> replaced = new ArrayList<>();

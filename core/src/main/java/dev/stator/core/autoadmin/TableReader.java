@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Answers what only reads, from the system group and not from what auto-admin remembers: the group
- * reads under its lease, so the answer is never older than the question. Only what is counted in a
- * table goes by the partitions that auto-admin remembers.
+ * Describes and lists tables. It reads from the system group, not from the records in memory: the
+ * group reads under its lease, so the answer is never older than the request. Only the counts of
+ * items use the partitions in memory.
  */
 final class TableReader {
     private static final int PAGE_BYTES = 1 << 20;
@@ -62,7 +62,7 @@ final class TableReader {
                 stored.withPartitions(owner -> known.getOrDefault(owner, List.of())));
     }
 
-    /** Tells the policy of a table, or that there is none. */
+    /** Answers with the table's policy, or that it has none. */
     void describe(DescribePolicy request, Consumer<AdminResponse> reply) {
         read(
                 request.accountId(),

@@ -25,19 +25,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What auto-admin keeps of a table.
+ * Auto-admin's record of one table.
  *
  * @param version rises with every change
- * @param unhosted replicas that were not known to exist when the table became active; their nodes
- *     are asked on. A replica that is not named here exists or existed, and is never asked for
- *     again: an acceptor made anew could forget what it voted for
- * @param onDemandSwitches when the table was switched to on-demand, milliseconds since 1970; of the
- *     last day at most
- * @param policy null where the table never had one
- * @param streams that it has and had, the latest last; one that ended is forgotten after a while
- * @param isDefined whether all partitions know the latest stream, and when items expire
- * @param splits that are under way
- * @param unknown attributes of the item that a newer version wrote, which are kept
+ * @param unhosted the replicas that were not confirmed when the table became active; their nodes
+ *     are still asked to host them. Any other replica exists or existed, and is never requested
+ *     again, because a recreated acceptor would have forgotten its votes
+ * @param onDemandSwitches the times, in milliseconds since 1970, at which the table was switched to
+ *     on-demand within the last day
+ * @param policy null if the table never had one
+ * @param streams the current and former streams, the latest last; an ended one is forgotten after
+ *     the retention period
+ * @param isDefined whether all partitions know the table's current definition
+ * @param splits the splits in progress
+ * @param unknown the attributes that a newer version wrote; they are preserved
  */
 record TableRecord(
         TableDescriptor table,
@@ -49,7 +50,7 @@ record TableRecord(
         boolean isDefined,
         List<PlannedSplit> splits,
         Item unknown) {
-    /** Beyond that the oldest stream is forgotten early. */
+    /** How many streams a record keeps. Beyond that the oldest is forgotten early. */
     static final int MAX_STREAMS = 50;
 
     TableRecord {
@@ -154,19 +155,19 @@ record TableRecord(
                 unknown);
     }
 
-    /** The same version, with its partitions and their shards taken out or put back. */
+    /** Returns the same version with its partitions and their stream shards removed or restored. */
     TableRecord withParts(TableDescriptor sameTable, List<StreamRecord> sameStreams) {
         return changed(sameTable).with(version, sameStreams, isDefined);
     }
 
     // ---- Streams
 
-    /** The stream that the table has, or had last; null where there is none, or it is forgotten. */
+    /** Returns the table's current or last stream; null if it has none, or that is forgotten. */
     @Nullable StreamRecord latestStream() {
         return streams.isEmpty() ? null : streams.getLast();
     }
 
-    /** What the partitions are to know: of a table that is DELETING, that its stream ended. */
+    /** Returns what the partitions must know. For a DELETING table the stream in it is disabled. */
     TableDefinition definition() {
         StreamRecord latest = latestStream();
         return new TableDefinition(
@@ -175,7 +176,7 @@ record TableRecord(
                 table.settings().timeToLive());
     }
 
-    /** The same, as part of a change of its settings that partitions are to be told of. */
+    /** Returns this version with its streams matched to its settings, and marked as not defined. */
     TableRecord redefined(long nowMillis) {
         TableSettings.Stream wanted = table.settings().stream();
         StreamRecord latest = latestStream();
@@ -193,7 +194,7 @@ record TableRecord(
         return with(version, changed, false);
     }
 
-    /** The same without an enabled stream, as part of the deletion of the table. */
+    /** Returns this version with its stream disabled, as part of the table's deletion. */
     TableRecord withStreamEnded() {
         StreamRecord latest = latestStream();
         if (latest == null || !latest.settings().enabled()) {
@@ -205,9 +206,9 @@ record TableRecord(
     }
 
     /**
-     * All partitions know the table as it is.
+     * Returns the next version, which notes that all partitions know the definition.
      *
-     * @param bounds of the latest stream, as each partition answered
+     * @param bounds each partition's bounds of the latest stream
      */
     TableRecord defined(List<StreamBounds> bounds, long nowMillis) {
         List<StreamRecord> changed = new ArrayList<>(streams);
@@ -217,23 +218,24 @@ record TableRecord(
         return with(version + 1, changed, true);
     }
 
-    /** Whether no partition has still to learn that a stream began or ended. */
+    /** Returns whether all partitions know that the latest stream has begun or ended. */
     boolean isStreamSettled() {
         StreamRecord latest = latestStream();
         return latest == null || latest.isSettled();
     }
 
     /**
-     * The same where partitions have told of the last shards of the stream.
+     * Returns the next version, with the last stream shards that partitions have reported.
      *
-     * @return empty where they are those that the record has
+     * @return empty if the record has these shards already
      */
     Optional<TableRecord> withShards(Map<GroupId, StreamBounds> told, long nowMillis) {
         StreamRecord latest = latestStream();
         if (latest == null) {
             return Optional.empty();
         }
-        // Who finds one shard that goes on from a split must find both.
+        // A split's parent is skipped, because a reader that finds one of its child shards must
+        // find both.
         Map<GroupId, StreamBounds> unsplit = new TreeMap<>(told);
         splits.forEach(split -> unsplit.remove(split.parent()));
         StreamRecord known = latest.with(unsplit, table, nowMillis);
@@ -247,9 +249,9 @@ record TableRecord(
     }
 
     /**
-     * The same with other members of its groups.
+     * Returns the next version, with other members; empty if no member changes.
      *
-     * @param of each partition; empty where they are those that the record has
+     * @param of returns the members of each partition
      */
     Optional<TableRecord> withMembers(Function<PartitionDescriptor, List<MemberDescriptor>> of) {
         TableDescriptor changed =
@@ -263,7 +265,7 @@ record TableRecord(
         if (changed.equals(table)) {
             return Optional.empty();
         }
-        // Partitions send changes to the members of indexes that they know.
+        // Partitions send changes to the index members that they know, so they must learn new ones.
         boolean known = isDefined && changed.schema().equals(table.schema());
         return Optional.of(changed(changed).with(version + 1, streams, known));
     }
@@ -308,7 +310,7 @@ record TableRecord(
         return withSplits(splits.stream().filter(split -> !split.equals(over)).toList());
     }
 
-    /** The split was made at an LSN of the parent. */
+    /** Returns the record after the split was made at this LSN of the parent. */
     TableRecord split(PlannedSplit split, long lsn, long nowMillis) {
         int place = split.placeIn(table.partitions());
         if (place >= 0) {
@@ -330,7 +332,7 @@ record TableRecord(
                                                 index.placement().id(),
                                                 split.madeIn(index.placement().partitions()))))
                         .toList();
-        // The table's partitions send changes to those of the index that they know.
+        // The table's partitions must learn the index's new partition, to send it changes.
         return changed(table.withSchema(table.schema().withGlobalIndexes(indexes)))
                 .with(version, streams, false)
                 .without(split);
@@ -347,12 +349,15 @@ record TableRecord(
         return Optional.empty();
     }
 
-    /** Whether the table itself may have a partition that the record lacks. */
+    /**
+     * Returns whether a split in progress may have given the table a partition that the record
+     * lacks.
+     */
     boolean mayLackPartition() {
         return splits.stream().anyMatch(split -> split.placeIn(table.partitions()) >= 0);
     }
 
-    /** Every replica that the table has, or is to have. */
+    /** Returns every replica that the table has or is planned to have. */
     SortedSet<GroupReplica> replicas() {
         SortedSet<GroupReplica> replicas = new TreeSet<>();
         for (PartitionDescriptor partition : table.allPartitions()) {

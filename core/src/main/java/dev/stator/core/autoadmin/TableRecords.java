@@ -70,29 +70,29 @@ final class TableRecords {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    /** All tables of an account, at little cost. */
+    /** Returns the tables of an account, as a view that costs no copy. */
     Collection<TableRecord> tablesOf(String accountId) {
         String from = SystemItems.sortKey(accountId, "");
         return Collections.unmodifiableCollection(
                 tables.subMap(from, from + Character.MAX_VALUE).values());
     }
 
-    /** Tables that are no more, but had streams that may still be read. */
+    /** Returns the deleted tables whose streams may still be readable. */
     Collection<TableRecord> dropped() {
         return Collections.unmodifiableCollection(dropped.values());
     }
 
-    /** How much is read with every load, in tables. */
+    /** Returns the cost of a reload, as a number of tables. */
     int size() {
         return byId.size() + dropped.size() + groups.size() / PARTS_PER_TABLE;
     }
 
-    /** Of all tables and their indexes. */
+    /** Returns the number of groups of all tables and their indexes. */
     int groupCount() {
         return groups.size();
     }
 
-    /** Groups that no table has or will have, a slice in turn. */
+    /** Returns the next slice of the groups that no table has or will have. */
     GroupRanges nextEnded() {
         return ended.nextSlice(groups.navigableKeySet());
     }
@@ -121,7 +121,7 @@ final class TableRecords {
     }
 
     /**
-     * Its item is gone: so are its parts, unless it has another one as a table or a dropped one.
+     * Deletes the parts of a removed record, unless it still exists as a table or a dropped table.
      */
     private void release(TableRecord record) {
         if (!byId.containsKey(record.id()) && !dropped.containsKey(record.id())) {
@@ -234,9 +234,9 @@ final class TableRecords {
     }
 
     /**
-     * Keeps a table that is about to be removed as a dropped one. It may be one already: then
-     * another auto-admin got as far as this. What that one kept of an earlier version is replaced,
-     * since its parts may be gone.
+     * Copies a table that is about to be removed to the dropped tables. An earlier auto-admin may
+     * have done so already. Its copy of an earlier version is replaced, since those parts may be
+     * gone.
      */
     void drop(TableRecord record, Consumer<Commit> then) {
         writer.put(
@@ -252,7 +252,7 @@ final class TableRecords {
                 .send();
     }
 
-    /** Nothing is left to be read of a table that was dropped. */
+    /** Deletes the record of a dropped table. */
     void forgetDropped(TableRecord record, Runnable then) {
         writer.delete(
                         SystemItems.droppedKey(record),

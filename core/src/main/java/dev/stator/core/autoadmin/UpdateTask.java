@@ -96,7 +96,9 @@ final class UpdateTask extends TableTask {
         }
     }
 
-    /** While throughput or class of a table or index change, the answer tells what they were. */
+    /**
+     * Returns the table for the answer. While throughput or class change, it shows the old values.
+     */
     private TableDescriptor answered(TableDescriptor before, TableDescriptor after) {
         return switch (request.change()) {
             case TableChange.Capacity capacity
@@ -123,7 +125,9 @@ final class UpdateTask extends TableTask {
         return table.withStatus(TableStatus.UPDATING);
     }
 
-    /** What auto-admin alone goes by is in effect when it is written, whatever else changes. */
+    /**
+     * Tags and deletion protection concern only auto-admin, so they are in effect once committed.
+     */
     @Override
     boolean takesEffectLater() {
         return switch (request.change()) {
@@ -140,7 +144,7 @@ final class UpdateTask extends TableTask {
         };
     }
 
-    /** Whether the table is UPDATING for a while; where only indexes change, they alone are. */
+    /** Returns whether the table becomes UPDATING. If only indexes change, only they do. */
     private boolean takesTime() {
         return switch (request.change()) {
             case TableChange.Capacity capacity ->
@@ -161,7 +165,7 @@ final class UpdateTask extends TableTask {
         };
     }
 
-    /** When the table was switched to on-demand during the last day, this time included. */
+    /** Returns the times of the switches to on-demand within the last day, including this one. */
     private List<Long> switches(TableRecord before, TableDescriptor wanted) {
         long now = context().wallMillis();
         List<Long> recent = new ArrayList<>();

@@ -11,9 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a change of a table or of its indexes take effect: it is announced, and when no router goes
- * by what was before, all are ACTIVE again. Where its stream was enabled or disabled, {@link
- * DefiningWork} must have told all partitions, too.
+ * Completes a change of a table's or an index's settings. It announces the change, and sets table
+ * and indexes ACTIVE when no router uses the old state. If the stream was enabled or disabled, it
+ * also waits until {@link DefiningWork} has told all partitions.
  */
 final class UpdateWork implements Work {
     private final AdminContext context;
@@ -22,7 +22,7 @@ final class UpdateWork implements Work {
     private final Announcement announcement;
     private boolean committing;
 
-    /** What of a table such changes are about. */
+    /** The settings whose changes this work completes. */
     private record Subject(
             TableSchema schema,
             TableSettings.Billing billing,
@@ -45,7 +45,7 @@ final class UpdateWork implements Work {
         this.announcement = new Announcement(context, table);
     }
 
-    /** The work for a table of which something changes that is not a matter of one index. */
+    /** Returns the work if settings are changing; creating or deleting an index needs none. */
     static Optional<Work> of(AdminContext context, TableRecord record) {
         return isNeeded(record) ? Optional.of(new UpdateWork(context, record)) : Optional.empty();
     }
@@ -60,7 +60,7 @@ final class UpdateWork implements Work {
         }
     }
 
-    /** Another such change is to be announced anew; tags and the like may come and go meanwhile. */
+    /** A further change of the subject needs a new announcement; tags and the like do not. */
     @Override
     public boolean isFor(TableRecord record) {
         return isNeeded(record) && subject.equals(Subject.of(record));
@@ -81,7 +81,9 @@ final class UpdateWork implements Work {
                         isOfTable(record) ? updated.withStatus(TableStatus.ACTIVE) : updated));
     }
 
-    /** Whether the table is UPDATING on its own account, and not on that of an index. */
+    /**
+     * Returns whether the table is UPDATING because of its own settings, not because of an index.
+     */
     private static boolean isOfTable(TableRecord record) {
         return record.status() == TableStatus.UPDATING && !IndexWork.isOfTable(record);
     }

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the nodes that host replicas how full and how busy they are, every second. An answer is as
- * old as its question, and an old one counts as none.
+ * Asks the nodes that host replicas, every second, how full and how busy they are. An answer is
+ * dated by its question, and a stale one is ignored.
  */
 final class UsagePoll {
     static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -23,7 +23,7 @@ final class UsagePoll {
 
     private final AdminContext context;
 
-    /** The questions that are fresh, by their call identifiers. */
+    /** The recent rounds of questions, by their call identifiers. */
     private final NavigableMap<Long, Round> rounds = new TreeMap<>();
 
     private record Round(long askedNanos, Map<NodeId, NodeUsage> answers) {}
@@ -54,7 +54,7 @@ final class UsagePoll {
         }
     }
 
-    /** The latest answer of each node. */
+    /** Returns the headroom according to each node's latest answer. */
     Headroom headroom() {
         Map<NodeId, NodeUsage> latest = new HashMap<>();
         for (Round round : rounds.values()) {

@@ -3,28 +3,31 @@ package dev.stator.core.autoadmin;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 
 /**
- * What has to be done for a table until its status is reached. A work begins with the table as it
- * is stored and holds nothing that is not found out again: whoever leads next begins it anew, so
- * every step may be done more than once.
+ * The steps that make the cluster match a table's record. A work begins from the stored record and
+ * keeps no state that cannot be found again. The next auto-admin begins it anew, so every step may
+ * run more than once.
  */
 interface Work {
-    /** Does what can be done now. Called after news and with every tick. */
+    /** Takes the steps that are possible. It is called after each answer and with every tick. */
     void advance();
 
-    /** Whether this is still what has to be done for the table, as it is stored now. */
+    /** Returns whether this work still fits the table's current record. */
     boolean isFor(TableRecord record);
 
-    /** What MemDS is told of the table: its record, or what that is about to become. */
+    /**
+     * Returns the record to publish to MemDS: the stored one, or the one that it is about to
+     * become.
+     */
     default TableRecord announced(TableRecord record) {
         return record;
     }
 
-    /** The replica is known to exist. */
+    /** Called when a node confirms that it hosts the replica. */
     default void hosted(GroupReplica replica) {}
 
-    /** A partition of the table knows the table's indexes. */
+    /** Called when a partition of the table confirms a definition. */
     default void defined(TableDefined answer) {}
 
-    /** The replica is known not to exist. */
+    /** Called when a node confirms that it has dropped the replica. */
     default void dropped(GroupReplica replica) {}
 }
