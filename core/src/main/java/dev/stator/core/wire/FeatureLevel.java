@@ -1,6 +1,5 @@
 package dev.stator.core.wire;
 
-import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -8,7 +7,6 @@ import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
-import dev.stator.replication.GroupMessage;
 import java.util.List;
 
 /**
@@ -18,7 +16,7 @@ import java.util.List;
  *
  * <pre>
  * 1   the first release
- * 2   streams and time to live
+ * 2   streams and time to live, disks that are replaced
  * 3   groups whose members change
  * 4   nodes that join and leave, log replicas, nodes with some roles only, shards that end while
  *     their stream goes on
@@ -29,10 +27,16 @@ import java.util.List;
  * 8   change records that are read from the log, repairs of indexes
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls
  * </pre>
+ *
+ * <p>Only levels 1 and 8 have been released below the highest. The level rises by one with each
+ * release that writes or sends something new.
  */
 public final class FeatureLevel {
     public static final int FIRST = 1;
     public static final int STREAMS = 2;
+
+    /** A member that has lost its log with its disk is readmitted by its leader. */
+    public static final int DISKS_REPLACED = 2;
 
     public static final int MEMBERS_CHANGE = 3;
 
@@ -125,25 +129,22 @@ public final class FeatureLevel {
 
     private FeatureLevel() {}
 
-    /** The level that a node must know to read the message. */
+    /** Returns the level that a node must know to read the message. */
     public static int of(Message message) {
-        if (message instanceof AdminAnswer(var _, AdminResponse.NamedStream _)) {
-            return NAMED_NUMBERS;
+        return MessageLevels.of(message);
+    }
+
+    /**
+     * Returns whether the transport must keep a message from another node. A call needs the level
+     * at both ends, since its answer has to pass as well.
+     */
+    public static boolean isHeldBack(Message message, int senderOffers, int receiverOffers) {
+        int common = Math.min(senderOffers, receiverOffers);
+        if (common >= HIGHEST) {
+            return false;
         }
-        if (message instanceof AdminCall(var _, AdminRequest.AboutStreamResource _)
-                || message instanceof AdminAnswer(var _, AdminResponse.Tags _)) {
-            return STREAM_RESOURCES;
-        }
-        if (message instanceof AdminCall(var _, AdminRequest.ToEachNode _)
-                || message instanceof AdminCall(var _, AdminRequest.NoteEvent _)) {
-            return HEALTH;
-        }
-        if ((message instanceof PartitionCall call && call.hasDeadline())
-                || message
-                        instanceof Message.PartitionAnswer(var _, PartitionResponse.Overloaded _)) {
-            return DEADLINES;
-        }
-        return upToEight(message);
+        boolean isCall = message instanceof AdminCall || message instanceof PartitionCall;
+        return of(message) > (isCall ? common : receiverOffers);
     }
 
     /** Returns a router's message as it may be sent while the given level is in force. */
@@ -154,123 +155,6 @@ public final class FeatureLevel {
                         envelope.to(),
                         call.withTimeLeft(PartitionCall.NO_DEADLINE))
                 : envelope;
-    }
-
-    /** Returns the level of a message that came with one of the first eight levels. */
-    private static int upToEight(Message message) {
-        if (message instanceof Message.Bundle) {
-            return BUNDLES;
-        }
-        if (message instanceof Message.Replication(var _, GroupMessage.HandedOver _)) {
-            return SUCCESSORS;
-        }
-        if (message instanceof SnapshotMessage snapshot) {
-            return switch (snapshot) {
-                case SnapshotMessage.SenderBusy _ -> SHARED_PACE;
-                case SnapshotMessage.SnapshotOffer _, SnapshotMessage.SnapshotWanted _ ->
-                        SNAPSHOT_FILES;
-                case SnapshotMessage.SnapshotChunk chunk ->
-                        chunk.span().isPresent() ? SNAPSHOT_FILES : FIRST;
-                case SnapshotMessage.SnapshotTaken _ -> FIRST;
-                case SnapshotMessage.SnapshotRefused _ -> SPLITS;
-            };
-        }
-        if (message instanceof IndexMessage.AboutGap) {
-            return RECORDS_IN_LOG;
-        }
-        if (message instanceof MetadataMessage.GroupsEnded) {
-            return GROUPS_END;
-        }
-        if (message instanceof MetadataMessage.PushSplits) {
-            return SPLITS_ANNOUNCED;
-        }
-        if (isAboutPartitionsApart(message)) {
-            return PARTITIONS_APART;
-        }
-        if (isAboutSplits(message)) {
-            return SPLITS;
-        }
-        if (isAboutPlacement(message)) {
-            return PLACEMENT;
-        }
-        boolean endsShard =
-                message instanceof IndexMessage.EndShard
-                        || (message instanceof Message.PartitionAnswer answer
-                                && answer.response() instanceof PartitionResponse.ShardEnded);
-        boolean isAboutNodes =
-                message instanceof MetadataMessage.PushNodes
-                        || message instanceof MetadataMessage.ProgressTold
-                        || (message instanceof Message.Replication(var _, var said)
-                                && (said instanceof GroupMessage.Unfilled
-                                        || said instanceof GroupMessage.LogStart))
-                        || (message instanceof PartitionCall call
-                                && call.request() instanceof PartitionRequest.FindKeptChanges)
-                        || (message instanceof AdminCall(var _, var asked)
-                                && asked instanceof AdminRequest.AboutNodes
-                                && !(asked instanceof AdminRequest.ListNodes
-                                        || asked instanceof AdminRequest.DrainNode));
-        boolean isAboutMembers =
-                message instanceof MembershipMessage
-                        || (message instanceof AdminCall(var _, var request)
-                                && request instanceof AdminRequest.AboutNodes)
-                        || (message instanceof Message.Replication(var _, var inner)
-                                && (inner instanceof GroupMessage.Removed
-                                        || inner instanceof GroupMessage.Left));
-        if (isAboutNodes || endsShard) {
-            return NODES_JOIN;
-        }
-        return isAboutMembers ? MEMBERS_CHANGE : isAboutStreams(message) ? STREAMS : FIRST;
-    }
-
-    private static boolean isAboutPartitionsApart(Message message) {
-        return message instanceof MetadataMessage.PushPieces
-                || message instanceof AdminCall(var _, AdminRequest.DescribeShards _)
-                || message instanceof MetadataMessage.FindGroup
-                || message instanceof MetadataMessage.GroupFound
-                || message instanceof MetadataMessage.CompareRoutes
-                || message instanceof MetadataMessage.RoutesCompared;
-    }
-
-    private static boolean isAboutSplits(Message message) {
-        return message instanceof SplitMessage
-                || message instanceof AdminCall(var _, AdminRequest.ListPartitions _)
-                || message instanceof Message.PartitionAnswer(var _, PartitionResponse.Moved _);
-    }
-
-    private static boolean isAboutPlacement(Message message) {
-        return message instanceof MetadataMessage.AskUsage
-                || message instanceof MetadataMessage.UsageTold
-                || (message instanceof AdminCall(var _, var request)
-                        && request instanceof AdminRequest.ReplaceNode);
-    }
-
-    private static boolean isAboutStreams(Message message) {
-        return switch (message) {
-            case AdminCall(long _, AdminRequest request) -> isAboutStreams(request);
-            case PartitionCall call ->
-                    call.request() instanceof PartitionRequest.ReadChanges
-                            || call.request() instanceof PartitionRequest.Expire;
-            default -> false;
-        };
-    }
-
-    private static boolean isAboutStreams(AdminRequest request) {
-        return switch (request) {
-            case AdminRequest.DescribeStream _,
-                    AdminRequest.DescribeShards _,
-                    AdminRequest.AboutStreamResource _,
-                    AdminRequest.ListStreams _ ->
-                    true;
-            case AdminRequest.CreateTable create -> create.table().settings().stream() != null;
-            case AdminRequest.UpdateTable update -> isAboutStreams(update.change());
-            case AdminRequest.DeleteTable _,
-                    AdminRequest.DescribeTable _,
-                    AdminRequest.ListTables _,
-                    AdminRequest.DescribePolicy _,
-                    AdminRequest.ChangePolicy _,
-                    AdminRequest.AboutNodes _ ->
-                    false;
-        };
     }
 
     public static boolean isAboutStreams(TableChange change) {

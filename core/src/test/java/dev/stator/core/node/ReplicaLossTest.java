@@ -344,6 +344,7 @@ class ReplicaLossTest extends ShardFixture {
         deliver(C, new SnapshotMessage.SnapshotTaken(GROUP, first.snapshotId(), first.index()));
         deliver(C, said(new GroupMessage.Accepted(led, 1, 1, 1, 0)));
         deliver(C, said(new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
+        acceptOffers();
         assertThat(nextChunk(effects.views.getLast()).snapshotId())
                 .isNotEqualTo(first.snapshotId());
     }

@@ -1,6 +1,5 @@
 package dev.stator.core.node;
 
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.model.AttributeValue;
@@ -22,7 +21,6 @@ abstract class ServingFixture extends ShardFixture {
     /** Nothing is under way, and the clock stands still from then on. */
     @BeforeEach
     void serve() {
-        effects.featureLevel = FeatureLevel.HIGHEST;
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         shard.onTick(0);

@@ -117,7 +117,7 @@ final class ShardEffects implements ShardPort {
     final List<LogEntry> backlog = new ArrayList<>();
     boolean backlogHasRoom;
     final List<ReplicaRecord> logged = new ArrayList<>();
-    int featureLevel = FeatureLevel.NODES_JOIN;
+    int featureLevel = FeatureLevel.HIGHEST;
     long records;
     boolean storeKeepsUp = true;
     boolean diskIsFull;

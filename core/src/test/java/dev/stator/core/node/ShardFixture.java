@@ -6,6 +6,8 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SnapshotCursor;
+import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
@@ -74,7 +76,21 @@ abstract class ShardFixture {
     ShardEffects.ScriptedView leadAndSendSnapshot() {
         var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NOWHERE, 0);
         deliver(C, new Message.Replication(GROUP, behind));
+        acceptOffers();
         return effects.views.getFirst();
+    }
+
+    /** Asks for each snapshot that the shard has offered, from its start. */
+    void acceptOffers() {
+        for (Envelope envelope : List.copyOf(effects.sent)) {
+            if (envelope.message() instanceof SnapshotMessage.SnapshotOffer offer) {
+                effects.sent.remove(envelope);
+                deliver(
+                        envelope.to().node(),
+                        new SnapshotMessage.SnapshotWanted(
+                                GROUP, offer.snapshotId(), SnapshotCursor.START));
+            }
+        }
     }
 
     /** Comes to lead the group, with the promise of B. */

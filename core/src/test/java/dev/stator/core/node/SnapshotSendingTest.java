@@ -92,6 +92,7 @@ class SnapshotSendingTest extends ShardFixture {
                 C,
                 new Message.Replication(
                         GROUP, new GroupMessage.Behind(led, GroupMessage.Behind.NOWHERE, 0)));
+        acceptOffers();
         assertThat(effects.views).hasSize(2);
     }
 
@@ -115,7 +116,6 @@ class SnapshotSendingTest extends ShardFixture {
             byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + i)));
             effects.rows.put(key, new byte[Limits.DEFAULT.snapshotChunkBytes() / 8]);
         }
-        effects.featureLevel = FeatureLevel.SNAPSHOT_FILES;
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         var behind = new GroupMessage.Behind(lead(), GroupMessage.Behind.NOWHERE, 0);
@@ -147,7 +147,8 @@ class SnapshotSendingTest extends ShardFixture {
     }
 
     @Test
-    void aSnapshotLeavesPieceByPieceUntilAllIsSent() {
+    void atTheFirstLevelASnapshotLeavesPieceByPieceUntilAllIsSent() {
+        effects.featureLevel = FeatureLevel.FIRST;
         for (int i = 0; i < 20; i++) {
             byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + i)));
             effects.rows.put(key, new byte[Limits.DEFAULT.snapshotChunkBytes() / 4]);
@@ -218,7 +219,6 @@ class SnapshotSendingTest extends ShardFixture {
             byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + i)));
             effects.rows.put(key, new byte[Limits.DEFAULT.snapshotChunkBytes()]);
         }
-        effects.featureLevel = FeatureLevel.SNAPSHOT_FILES;
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         Ballot led = lead();
@@ -317,11 +317,13 @@ class SnapshotSendingTest extends ShardFixture {
         sendSnapshot();
         HostedReplica leader = shard.member(GROUP).orElseThrow();
         leader.snapshotNeeded(C);
+        acceptOffers();
         assertThat(effects.views).hasSize(1);
 
         for (int node = 0; node < SnapshotSender.TRANSFERS_MAX; node++) {
             leader.snapshotNeeded(new NodeId(1, node));
         }
+        acceptOffers();
         assertThat(effects.views).hasSize(SnapshotSender.TRANSFERS_MAX);
     }
 }

@@ -56,7 +56,6 @@ class SplitsTest extends ShardFixture {
 
     @BeforeEach
     void host() {
-        effects.featureLevel = FeatureLevel.HIGHEST;
         shard.start(Map.of(), 0);
         shard.host(PARENT);
         sync();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -14,17 +17,22 @@ class FeatureLevelTest {
     /** The kinds that came with each level, from the second one on. */
     private static final List<String> KINDS =
             List.of(
-                    "DescribeStream ListStreams StreamSetting ExpirySetting ReadChanges Expire",
-                    "ChangeMembers TellRemoved JoinGroup Removed Left ListNodes DrainNode",
+                    "DescribeStream ListStreams StreamSetting ExpirySetting ReadChanges Expire"
+                            + " LogLost Readmission ChangesRead AdminResponse.Stream StreamNames",
+                    "ChangeMembers TellRemoved JoinGroup Removed Left ListNodes DrainNode"
+                            + " AdminResponse.Nodes",
                     "EndShard ShardEnded PushNodes ProgressTold Unfilled LogStart FindKeptChanges"
-                            + " AddNode RemoveNode ListGroups ListEvents",
+                            + " AddNode RemoveNode ListGroups ListEvents KeptChanges NodeAdded"
+                            + " AdminResponse.Groups AdminResponse.Events",
                     "HandedOver SnapshotOffer SnapshotWanted Span AskUsage UsageTold ReplaceNode",
                     "SenderBusy SnapshotRefused PushPieces DescribeShards FindGroup GroupFound"
                             + " CompareRoutes RoutesCompared FindingsTold SplitPartition"
-                            + " SplitDecided HostChild ListPartitions Moved",
+                            + " SplitDecided HostChild ListPartitions Moved"
+                            + " AdminResponse.Partitions",
                     "GroupsEnded PushSplits",
                     "Bundle AskLog LogTold ListEntries EntriesListed",
-                    "Overloaded CountReplicas DescribeReplicas NoteEvent NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
+                    "CountReplicas DescribeReplicas NoteEvent ReplicaCounts AdminResponse.Replicas"
+                            + " Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
@@ -37,6 +45,9 @@ class FeatureLevelTest {
                     return level;
                 }
             }
+        }
+        if (message instanceof IndexMessage.TableDefined defined && defined.stream().isPresent()) {
+            return FeatureLevel.STREAMS;
         }
         return message instanceof AdminCall(var _, AdminRequest.CreateTable create)
                         && create.table().settings().stream() != null
@@ -56,5 +67,25 @@ class FeatureLevelTest {
                         .isEqualTo(latestIn(message));
             }
         }
+    }
+
+    @Test
+    void aCallIsHeldBackWhereItsAnswerWouldBe() {
+        Message call = new AdminCall(1, new AdminRequest.CountReplicas());
+
+        assertThat(FeatureLevel.isHeldBack(call, 9, 9)).isFalse();
+        assertThat(FeatureLevel.isHeldBack(call, 9, 8)).isTrue();
+        assertThat(FeatureLevel.isHeldBack(call, 8, 9)).isTrue();
+        assertThat(FeatureLevel.isHeldBack(new AdminCall(1, new AdminRequest.ListNodes()), 8, 8))
+                .isFalse();
+    }
+
+    @Test
+    void otherMessagesAreHeldBackOnlyFromOlderReceivers() {
+        Message unfilled =
+                new Message.Replication(GroupId.SYSTEM, new GroupMessage.Unfilled(Ballot.NONE));
+
+        assertThat(FeatureLevel.isHeldBack(unfilled, 9, 1)).isTrue();
+        assertThat(FeatureLevel.isHeldBack(unfilled, 1, 9)).isFalse();
     }
 }

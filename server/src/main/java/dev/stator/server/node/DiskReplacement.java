@@ -43,9 +43,6 @@ import org.slf4j.LoggerFactory;
  * who the member was, the member asks to join: the control plane answers with the list of nodes.
  */
 final class DiskReplacement {
-    /** The lowest feature level whose nodes know what to do with such a member. */
-    static final int LEVEL_MIN = 2;
-
     private static final Logger LOG = LoggerFactory.getLogger(DiskReplacement.class);
     private static final long ASK_EVERY_MILLIS = 200;
     private static final long LIST_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -292,11 +289,14 @@ final class DiskReplacement {
                                 "nodes '%s' and '%s' belong to different clusters"
                                         .formatted(first.name(), each.name())));
             }
-            if (each.level() < LEVEL_MIN) {
+            if (each.level() < FeatureLevel.DISKS_REPLACED) {
                 throw new StartException(
                         new StartFailure.Other(
                                 "a replaced disk is filled from feature level %d on, and node '%s' is at %d: finish the upgrade first"
-                                        .formatted(LEVEL_MIN, each.name(), each.level())));
+                                        .formatted(
+                                                FeatureLevel.DISKS_REPLACED,
+                                                each.name(),
+                                                each.level())));
             }
         }
         RunHistory lastRun =

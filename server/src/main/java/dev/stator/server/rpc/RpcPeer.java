@@ -172,9 +172,11 @@ final class RpcPeer {
         return open == null ? FeatureLevel.FIRST : level;
     }
 
-    /** Whether the other node can be reached, and cannot read what is of this feature level. */
-    boolean isBelow(int needed) {
-        return needed > FeatureLevel.FIRST && open != null && level < needed;
+    /**
+     * Returns the level that the other node offers; the highest while nothing can be sent to it.
+     */
+    int readsUpTo() {
+        return open == null ? FeatureLevel.HIGHEST : level;
     }
 
     /** Tells the other node that a higher feature level is in force. */

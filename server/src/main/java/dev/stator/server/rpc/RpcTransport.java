@@ -227,8 +227,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     private void add(RpcPeer peer, Envelope envelope) {
-        if (peer.isBelow(FeatureLevel.HIGHEST)
-                && peer.isBelow(FeatureLevel.of(envelope.message()))) {
+        if (FeatureLevel.isHeldBack(envelope.message(), levels.offered(), peer.readsUpTo())) {
             losses.notUnderstood(envelope);
         } else if (!peer.add(encode(envelope), orderOf(envelope))) {
             losses.undelivered(envelope);
