@@ -179,6 +179,11 @@ abstract class CalmCluster {
         return leaders;
     }
 
+    /** A write has ended with an error, or with its router. */
+    void writeFailed(String how) {
+        failures.add(how);
+    }
+
     void write(SimulatedNode router, int item) {
         ItemKey key = new ItemKey(TABLE, "item" + item, "one");
         ApiRequest put =
@@ -206,12 +211,12 @@ abstract class CalmCluster {
 
                             @Override
                             public void failed(ApiError error) {
-                                failures.add(key + " by way of " + router.name() + ": " + error);
+                                writeFailed(key + " by way of " + router.name() + ": " + error);
                             }
 
                             @Override
                             public void lost() {
-                                failures.add(key + ": the router of " + router.name() + " ended");
+                                writeFailed(key + ": the router of " + router.name() + " ended");
                             }
                         },
                         put);
