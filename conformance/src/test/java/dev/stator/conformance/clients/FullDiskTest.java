@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
@@ -94,6 +96,48 @@ class FullDiskTest {
     }
 
     @Test
+    void itStartsOnAFullDiskWhereADeletedTableGivesRoomForWrites() throws Exception {
+        Path data = directory.resolve("data");
+        try (Stator stator = Stator.start(data);
+                DynamoDbClient client = stator.client()) {
+            create(client);
+            write(client);
+            new KeyedTable("large", "id").create(client);
+            SplittableRandom random = new SplittableRandom(1);
+            byte[] value = new byte[350_000];
+            for (int i = 0; i < 150; i++) {
+                random.nextBytes(value);
+                Map<String, AttributeValue> item =
+                        Map.of(
+                                "id",
+                                AttributeValue.fromS("" + i),
+                                "v",
+                                AttributeValue.fromB(SdkBytes.fromByteArray(value)));
+                client.putItem(request -> request.tableName("large").item(item));
+            }
+        }
+        fill(directory.resolve("of-another-program"));
+        try (Stator stator = Stator.start(data);
+                DynamoDbClient client = stator.client()) {
+            assertThat(read(client)).isEqualTo(ITEM);
+            assertThatThrownBy(() -> write(client)).hasMessageContaining("disk");
+            fill(directory.resolve("of-a-third-program"));
+
+            client.deleteTable(request -> request.tableName("large"));
+            awaitWrite(client);
+        }
+    }
+
+    private static void awaitWrite(DynamoDbClient client) {
+        await().atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(DynamoDbException.class)
+                .until(() -> {
+                    write(client);
+                    return true;
+                });
+    }
+
+    @Test
     void readsGoOnAndWritesComeBackWithTheRoom() throws Exception {
         Path filling = directory.resolve("of-another-program");
         try (Stator stator = Stator.start(directory.resolve("data"));
@@ -112,12 +156,7 @@ class FullDiskTest {
                     .hasMessageContaining("disk");
 
             Files.delete(filling);
-            await().atMost(PATIENCE)
-                    .ignoreExceptionsInstanceOf(DynamoDbException.class)
-                    .until(() -> {
-                        write(client);
-                        return true;
-                    });
+            awaitWrite(client);
         }
     }
 }

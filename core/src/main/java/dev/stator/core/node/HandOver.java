@@ -29,6 +29,7 @@ final class HandOver {
     private final StorageShard shard;
     private final Collection<HostedReplica> replicas;
     private final Timing timing;
+    private final FullDisks fullDisks;
     private final Deque<HostedReplica> waiting = new ArrayDeque<>();
     private final List<HostedReplica> underWay = new ArrayList<>();
 
@@ -41,10 +42,15 @@ final class HandOver {
     /**
      * @param replicas of the shard, as they come and go
      */
-    HandOver(StorageShard shard, Collection<HostedReplica> replicas) {
+    HandOver(StorageShard shard, Collection<HostedReplica> replicas, PeerWatch peers) {
         this.shard = shard;
+        this.fullDisks = new FullDisks(shard.port(), shard.address(), shard.leases(), peers);
         this.replicas = replicas;
         this.timing = shard.timing();
+    }
+
+    FullDisks fullDisks() {
+        return fullDisks;
     }
 
     private boolean isFit() {
@@ -61,9 +67,30 @@ final class HandOver {
     }
 
     void onTick() {
-        if (!isFit() && replicas.stream().anyMatch(HostedReplica::leads)) {
+        if (fullDisks.onTick(shard.nowNanos())) {
+            replicas.stream()
+                    .filter(replica -> replica.leads() && isBetterLedElsewhere(replica))
+                    .limit(GROUPS_MAX)
+                    .toList()
+                    .forEach(replica -> replica.handOver(shard.nowNanos()));
+        }
+        if (!isFit() && replicas.stream().anyMatch(HostedReplica::leads) && !waitsForRoom()) {
             shard.resignAll(shard.nowNanos());
         }
+    }
+
+    private boolean isBetterLedElsewhere(HostedReplica replica) {
+        return fullDisks.isBetterLedElsewhere(replica.group(), shard.nowNanos());
+    }
+
+    /** Where a quorum is full no successor could begin, and this leader still serves reads. */
+    private boolean waitsForRoom() {
+        return shard.port().mayLead()
+                && shard.port().diskIsFull()
+                && replicas.stream()
+                        .anyMatch(each ->
+                                each.leads()
+                                        && fullDisks.lacksQuorum(each.group(), shard.nowNanos()));
     }
 
     void leadershipChanged(HostedReplica replica, boolean leads) {
@@ -89,7 +116,10 @@ final class HandOver {
      * @return whether the replica is to campaign now
      */
     boolean succeeds(HostedReplica replica, GroupMessage.HandedOver handedOver) {
-        boolean wantsToLead = mayCampaign() && behindNanos() < timing.leaseNanos();
+        boolean wantsToLead =
+                mayCampaign()
+                        && behindNanos() < timing.leaseNanos()
+                        && !isBetterLedElsewhere(replica);
         boolean succeeds =
                 handedOver.isFor(shard.address().node())
                         && replica.group().succeed(handedOver, wantsToLead, shard.nowNanos());

@@ -225,7 +225,7 @@ final class HostedReplica
     /** Null where the shard takes no entries. A new leader is followed all the same. */
     private @Nullable GroupMessage withinBounds(GroupMessage message) {
         if (message instanceof GroupMessage.Accept accept
-                && !shard.intake().takes(accept, group.logSizeBytes())) {
+                && !shard.intake().takes(id(), accept, group.logSizeBytes())) {
             return accept.ballot().equals(group.leaderBallot()) ? null : accept.withoutEntries();
         }
         return message;

@@ -1,6 +1,8 @@
 package dev.stator.core.node;
 
+import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.Limits;
@@ -16,10 +18,17 @@ final class Intake {
     /** What a record takes in memory besides its entries. */
     private static final int RECORD_BYTES = 128;
 
+    /**
+     * What followers take once the disk is exhausted: the entries that leaders proposed before they
+     * heard of it. More would use up the reserve that the deletion of a table needs.
+     */
+    static final long EXHAUSTED_BYTES_MAX = 4L << 20;
+
     private final Limits limits;
     private final ShardPort port;
     private final LogBudget logs;
     private long unsyncedBytes;
+    private long takenWhileExhaustedBytes;
 
     /** The WAL has reached its bound, and has not been below half of it since. */
     private boolean wasFull;
@@ -88,7 +97,27 @@ final class Intake {
      *
      * @param logBytes of the follower's log
      */
-    boolean takes(GroupMessage.Accept accept, long logBytes) {
+    boolean takes(GroupId group, GroupMessage.Accept accept, long logBytes) {
+        return hasMemoryFor(accept, logBytes)
+                && (group.equals(GroupId.SYSTEM) || hasDiskFor(accept));
+    }
+
+    private boolean hasDiskFor(GroupMessage.Accept accept) {
+        if (!port.diskIsExhausted()) {
+            takenWhileExhaustedBytes = 0;
+            return true;
+        }
+        if (takenWhileExhaustedBytes < EXHAUSTED_BYTES_MAX) {
+            takenWhileExhaustedBytes += LogEntry.sizeBytes(accept.entries());
+            return true;
+        }
+        return accept.entries().stream()
+                .noneMatch(entry ->
+                        entry.kind() == LogEntry.Kind.COMMAND
+                                && CommandCodec.needsRoom(entry.payload()));
+    }
+
+    private boolean hasMemoryFor(GroupMessage.Accept accept, long logBytes) {
         boolean hasRoom =
                 walHasRoom()
                         && (port.storeKeepsUp()

@@ -51,6 +51,10 @@ final class PeerWatch {
         return NodeList.with(role, nodes).stream().map(ClusterNode::node).toList();
     }
 
+    List<NodeId> nodes() {
+        return nodes;
+    }
+
     List<NodeId> memDsNodes() {
         return memDsNodes;
     }

@@ -329,9 +329,8 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         heat = new Heat(descriptor, shard.nowNanos());
     }
 
-    /** Tables can be deleted all the same, which makes room. */
     private boolean diskIsFull() {
-        return shard.port().diskIsFull() && !id().equals(GroupId.SYSTEM);
+        return shard.fullDisks().lacksRoom(replica.group(), shard.nowNanos());
     }
 
     @Override

@@ -186,6 +186,13 @@ public interface ShardPort {
         return false;
     }
 
+    /**
+     * Whether the disk is so full that the store is not flushed: followers take few more entries.
+     */
+    default boolean diskIsExhausted() {
+        return false;
+    }
+
     /** Whether the store keeps up with what it is given; where not, no writes are taken. */
     boolean storeKeepsUp();
 

@@ -152,7 +152,7 @@ public final class StorageShard {
         this.intake = new Intake(setup.limits(), port, logs);
         this.tickets = new LogTickets(port, intake);
         this.tombstones = new Tombstones(this, tickets);
-        this.handOver = new HandOver(this, replicas.values());
+        this.handOver = new HandOver(this, replicas.values(), peers);
         this.reports = new Reports(address, port, peers, nowNanos);
         this.routes = reports.routes();
     }
@@ -355,6 +355,7 @@ public final class StorageShard {
             case Message.Replication(GroupId group, var message) ->
                     onGroupMessage(from, group, message);
             case Message.BetweenNodes(NodeMessage message) -> onNodeMessage(from.node(), message);
+            case Message.DiskFull(boolean isFull) -> fullDisks().onTold(from.node(), isFull, now);
             case Message.PartitionCall call -> onCall(from, call);
             case MetadataMessage.GroupsEnded(var groups) -> tombstones.onEnded(groups);
             case Message.HostReplica(long callId, ReplicaDescriptor descriptor) -> {
@@ -763,6 +764,10 @@ public final class StorageShard {
 
     LogBudget logs() {
         return logs;
+    }
+
+    FullDisks fullDisks() {
+        return handOver.fullDisks();
     }
 
     Intake intake() {

@@ -387,6 +387,16 @@ final class WriteCoordinator {
                     aboveMicros = Math.max(aboveMicros, notAboveMicros);
                     answers.add(new Answer.Conflict());
                 }
+                case Reply.Served(
+                                PartitionResponse.Refused(
+                                        ApiError.ServiceUnavailable error,
+                                        var _)) -> {
+                    String table = transaction.writes().get(answers.size()).table().name();
+                    return new WriteOutcome.Failed(
+                            new ApiError.ServiceUnavailable(
+                                    "Table '" + table + "': " + error.message()),
+                            true);
+                }
                 case Reply.Served(var response) -> answers.add(answer(response));
                 case null -> throw new IllegalStateException("a prepare without an answer");
             }

@@ -89,6 +89,9 @@ public final class FeatureLevel {
     /** Calls of clients carry their deadline, and nodes refuse them under overload. */
     public static final int DEADLINES = 9;
 
+    /** Nodes tell each other that their disks are full. */
+    public static final int FULL_DISKS = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 

@@ -14,6 +14,7 @@ public sealed interface Message
         permits Message.Replication,
                 Message.Bundle,
                 Message.BetweenNodes,
+                Message.DiskFull,
                 Message.PartitionCall,
                 Message.PartitionAnswer,
                 Message.HostReplica,
@@ -35,6 +36,7 @@ public sealed interface Message
             case Replication _,
                     Bundle _,
                     BetweenNodes _,
+                    DiskFull _,
                     PartitionCall _,
                     HostReplica _,
                     DropReplica _,
@@ -118,6 +120,9 @@ public sealed interface Message
 
     /** Between two storage nodes. */
     record BetweenNodes(NodeMessage message) implements Message {}
+
+    /** A shard tells the same shard of another node that its disk is full, or has room again. */
+    record DiskFull(boolean isFull) implements Message {}
 
     /**
      * A router, or auto-admin for the system group, calls a replica.

@@ -48,6 +48,7 @@ public final class MessageCodec {
     private static final int MEMBERSHIP = 14;
     private static final int SPLIT = 15;
     private static final int BUNDLE = 16;
+    private static final int DISK_FULL = 19;
     private static final int PARTITION_CALL_WITH_DEADLINE = 40;
 
     private static final EnumCode<Address.Role> ROLES =
@@ -127,6 +128,10 @@ public final class MessageCodec {
             case Message.BetweenNodes(var inner) -> {
                 writer.writeByte(BETWEEN_NODES);
                 ReplicationCodec.write(writer, inner);
+            }
+            case Message.DiskFull(boolean isFull) -> {
+                writer.writeByte(DISK_FULL);
+                writer.writeBoolean(isFull);
             }
             case Message.PartitionCall call -> writeCall(writer, call);
             case Message.PartitionAnswer(long callId, var response) -> {
@@ -216,6 +221,7 @@ public final class MessageCodec {
                     new Message.Bundle(Fields.readList(reader, 2, MessageCodec::readReplication));
             case BETWEEN_NODES ->
                     new Message.BetweenNodes(ReplicationCodec.readNodeMessage(reader));
+            case DISK_FULL -> new Message.DiskFull(reader.readBoolean());
             case PARTITION_CALL -> readCall(reader, false);
             case PARTITION_CALL_WITH_DEADLINE -> readCall(reader, true);
             case PARTITION_ANSWER ->

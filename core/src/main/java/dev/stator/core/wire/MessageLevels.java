@@ -63,6 +63,7 @@ final class MessageLevels {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     SPLITS;
+            case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };
     }

@@ -64,6 +64,24 @@ class IntakeTest extends ShardFixture {
     }
 
     @Test
+    void anExhaustedDiskTakesLittleMoreUntilItHasRoom() {
+        int allowed = 1 + (int) (Intake.EXHAUSTED_BYTES_MAX >> 20); // The system group is exempt.
+        host(allowed + 2);
+        effects.diskIsExhausted = true;
+        for (int group = 1; group <= allowed + 2; group++) {
+            send(group, LogEntry.Kind.COMMAND);
+        }
+        assertThat(taken()).isEqualTo(allowed);
+
+        send(allowed + 1, LogEntry.Kind.BALLOT_START);
+        assertThat(taken()).as("a leader may begin").isEqualTo(allowed + 1);
+
+        effects.diskIsExhausted = false;
+        send(allowed + 2, LogEntry.Kind.COMMAND);
+        assertThat(taken()).isEqualTo(allowed + 2);
+    }
+
+    @Test
     void noCheckpointIsAddedToAWalThatIsFarBehind() {
         host(WAL_MEBIBYTES);
         for (int group = 1; group <= WAL_MEBIBYTES; group++) {

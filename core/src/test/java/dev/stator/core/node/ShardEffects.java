@@ -121,6 +121,7 @@ final class ShardEffects implements ShardPort {
     long records;
     boolean storeKeepsUp = true;
     boolean diskIsFull;
+    boolean diskIsExhausted;
     long storeBehindNanos;
     boolean mayLead = true;
     final List<Urgency> urgencies = new ArrayList<>();
@@ -149,6 +150,11 @@ final class ShardEffects implements ShardPort {
     @Override
     public boolean diskIsFull() {
         return diskIsFull;
+    }
+
+    @Override
+    public boolean diskIsExhausted() {
+        return diskIsExhausted;
     }
 
     @Override

@@ -4,6 +4,9 @@ import dev.stator.replication.NodeId;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.runtime.FreeSpace;
+import dev.stator.server.runtime.RecordLog;
+import dev.stator.server.runtime.Room;
+import dev.stator.server.runtime.SpaceKeeper;
 import dev.stator.server.runtime.StreamProperties;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
@@ -12,6 +15,7 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskSpace;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.MemoryDisk;
+import dev.stator.storage.disk.Reserve;
 import dev.stator.storage.disk.VolatileDisk;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.OlderCopyException;
@@ -50,6 +54,7 @@ public final class NodeFiles implements AutoCloseable {
     private static final String WAL_DIRECTORY = "wal";
     private static final String STORE_DIRECTORY = "store";
     private static final String CHANGES_DIRECTORY = "changes";
+    private static final String RESERVE_DIRECTORY = "reserve";
     private static final String BACKLOG_DIRECTORY = "backlog";
 
     /** How much the change log may take where files are in memory. */
@@ -60,18 +65,30 @@ public final class NodeFiles implements AutoCloseable {
 
     private final Disk disk;
     private final Optional<DataDirectory> locked;
+
+    /** The same directory, for files that may be given up: their writes fail where it is full. */
+    private final Disk failingDisk;
+
+    private final Room room;
+    private final Optional<FreeSpace> freeSpace;
     private final Optional<Path> path;
     private final boolean hostReplicas;
     private final RunHistory runs;
     private final PeerRuns peerRuns;
     private NodeIdentity identity;
-    private volatile boolean waitsForRoom;
 
-    private NodeFiles(Disk disk, Optional<DataDirectory> locked, boolean hostReplicas)
+    private NodeFiles(Disk directory, Optional<DataDirectory> locked, boolean hostReplicas)
             throws IOException {
-        this.disk = disk;
         this.locked = locked;
         this.path = locked.map(DataDirectory::path);
+        this.room =
+                new Room(
+                        path.isPresent()
+                                ? Optional.of(new Reserve(path.get().resolve(RESERVE_DIRECTORY)))
+                                : Optional.empty());
+        this.freeSpace = path.filter(_ -> hostReplicas).map(FreeSpace::of);
+        this.failingDisk = directory;
+        this.disk = new WaitingDisk(directory, room);
         this.hostReplicas = hostReplicas;
         this.identity = NodeIdentity.openOrMint(disk, UUID.randomUUID());
         Optional<byte[]> forgetful = new DurableFile(disk, FORGETFUL_FILE).read();
@@ -79,7 +96,7 @@ public final class NodeFiles implements AutoCloseable {
             throw new OlderCopyException(new String(forgetful.get(), StandardCharsets.UTF_8));
         }
         this.runs = RunHistory.begin(disk, identity.initialized(), new SecureRandom().nextLong());
-        this.peerRuns = PeerRuns.open(new WaitingDisk(disk, () -> waitsForRoom));
+        this.peerRuns = PeerRuns.open(disk);
     }
 
     /** Opens a directory, and makes it a new node's where it is empty. */
@@ -162,7 +179,13 @@ public final class NodeFiles implements AutoCloseable {
 
     /** None where the files are in memory. */
     Optional<FreeSpace> freeSpace() {
-        return path.filter(_ -> hostReplicas).map(FreeSpace::of);
+        return freeSpace;
+    }
+
+    /** None where the files are in memory. */
+    Optional<SpaceKeeper> spaceKeeper(PartitionStore store, RecordLog log, MemoryBudget memory) {
+        return freeSpace.map(
+                free -> new SpaceKeeper(free, room, store, log, memory.memtableBytes()));
     }
 
     /** For further small files, such as the record of the cluster's formation. */
@@ -193,18 +216,15 @@ public final class NodeFiles implements AutoCloseable {
         new DurableFile(disk, FORGETFUL_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
     }
 
-    /**
-     * Whether writes wait while the disk is full. Those of a node that starts or stops do not: it
-     * says what is wrong.
-     */
-    void waitForRoom(boolean waits) {
-        waitsForRoom = waits;
+    /** What writers do where the disk is full. */
+    Room room() {
+        return room;
     }
 
     /** Opens the WAL and replays it. */
     SharedWal openWal(MemoryBudget memory, WalVisitor visitor) throws IOException {
         WalOptions options = WalOptions.DEFAULT.withSegmentsOf(memory.walSegmentBytes());
-        Disk directory = new WaitingDisk(disk.subdirectory(WAL_DIRECTORY), () -> waitsForRoom);
+        Disk directory = disk.subdirectory(WAL_DIRECTORY);
         return identity.initialized()
                 ? SharedWal.open(directory, identity.id(), options, visitor)
                 : SharedWal.create(directory, identity.id(), options);
@@ -217,9 +237,12 @@ public final class NodeFiles implements AutoCloseable {
         Path directory = path.get().resolve(STORE_DIRECTORY);
         RocksStoreOptions sized = StoreSizing.of(memory);
         RocksStoreOptions options = LOSES_UNSYNCED ? sized.losingUnsynced() : sized;
-        return identity.initialized()
-                ? ReplaceableStore.open(directory, options)
-                : ReplaceableStore.create(directory, options);
+        return room.forFiles(
+                directory,
+                () ->
+                        identity.initialized()
+                                ? ReplaceableStore.open(directory, options)
+                                : ReplaceableStore.create(directory, options));
     }
 
     /**
@@ -234,7 +257,7 @@ public final class NodeFiles implements AutoCloseable {
         long budgetBytes = budgetMiB > 0 ? budgetMiB << 20 : changesBudgetBytes();
         Disk directory = hostReplicas ? disk.subdirectory(CHANGES_DIRECTORY) : new MemoryDisk();
         return ChangeLog.open(
-                new WaitingDisk(directory, () -> waitsForRoom),
+                directory,
                 identity.id(),
                 ChangeLogOptions.keeping(StreamProperties.periods().retentionMillis(), budgetBytes),
                 onLoss);
@@ -242,7 +265,8 @@ public final class NodeFiles implements AutoCloseable {
 
     /** Opens what is kept for members that lag. Its writes do not wait for room: it goes. */
     Backlog openBacklog(ChangeLog changes, Consumer<String> onLoss) throws IOException {
-        Disk directory = hostReplicas ? disk.subdirectory(BACKLOG_DIRECTORY) : new MemoryDisk();
+        Disk directory =
+                hostReplicas ? failingDisk.subdirectory(BACKLOG_DIRECTORY) : new MemoryDisk();
         return Backlog.open(directory, changes, onLoss);
     }
 

@@ -29,6 +29,7 @@ import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.ShardRunner;
+import dev.stator.server.runtime.SpaceKeeper;
 import dev.stator.server.runtime.StoreLoop;
 import dev.stator.server.runtime.StoreReaders;
 import dev.stator.server.runtime.UnkeptLog;
@@ -113,6 +114,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final Backlog backlog;
     private final Optional<FreeSpace> freeSpace;
     private final boolean hasReplacedDisk;
+    private final Optional<SpaceKeeper> spaceKeeper;
+    private final StorageEvents events;
     private final RecordLog log;
     private final StoreLoop storeLoop;
     private final StoreReaders readers;
@@ -139,6 +142,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.plan = plan;
         this.files = files;
         this.freeSpace = files.freeSpace();
+        this.events = new StorageEvents(shards, freeSpace);
         this.transport = transport;
         this.onFailure = onFailure;
         List<EventLoop> loops = new ArrayList<>();
@@ -168,10 +172,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.storeLoop =
                 new StoreLoop(
                         plan.name() + "-store",
-                        new StoreLoop.Stores(store, changes, backlog),
+                        new StoreLoop.Stores(store, changes, backlog, files.room()),
                         StoreLoop.Bounds.of(plan.memory()),
-                        new StoreEvents(),
+                        events,
                         this::fail);
+        this.spaceKeeper = files.spaceKeeper(store, log, plan.memory());
         this.readers =
                 new StoreReaders(
                         plan.name(),
@@ -204,13 +209,12 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     private RecordLog openLog() throws IOException {
         if (files.areInMemory()) {
-            return new UnkeptLog(plan.shards(), new LogEvents());
+            return new UnkeptLog(plan.shards(), events);
         }
         tellEndsOfFiles();
         SharedWal opened = files.openWal(plan.memory(), new ReplayToShards());
         reportRecovery(opened.recovery());
-        return new WalLoop(
-                plan.name() + "-wal", opened, plan.shards(), new LogEvents(), this::fail);
+        return new WalLoop(plan.name() + "-wal", opened, plan.shards(), events, this::fail);
     }
 
     private interface Opening<T> {
@@ -267,9 +271,10 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
             return; // What the others said of it has stopped it.
         }
         started = true;
-        files.waitForRoom(true);
+        files.room().setWaiting(true);
         log.start();
         storeLoop.start();
+        spaceKeeper.ifPresent(keeper -> keeper.start(plan.name() + "-space"));
         control.start();
         Map<Long, StorePosition> positions = store.appliedPositions();
         for (int i = 0; i < shards.size(); i++) {
@@ -321,51 +326,6 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         @Override
         public void forgotten(long groupId) {
             record(groupId, true, ReplicaRecordCodec.encode(new ReplicaRecord.Forgotten()));
-        }
-    }
-
-    private final class LogEvents implements RecordLog.Listener {
-        @Override
-        public void synced(int shard, long records) {
-            shards.get(shard).onLogSynced(records);
-        }
-
-        @Override
-        public void wantsCheckpoint(GroupId group) {
-            shards.get(shardOf(group)).checkpoint(group);
-        }
-
-        @Override
-        public long logBytes() {
-            return shards.stream().mapToLong(ShardRunner::logBytes).sum();
-        }
-    }
-
-    private final class StoreEvents implements StoreLoop.Listener {
-        @Override
-        public void applied(int shard, Map<GroupId, Long> lsns) {
-            shards.get(shard).onApplied(lsns);
-        }
-
-        @Override
-        public void flushed(Map<Long, Long> lsns) {
-            shards.forEach(shard -> shard.onFlushed(lsns));
-        }
-
-        @Override
-        public long spareBytes() {
-            return freeSpace.map(FreeSpace::spareBytes).orElse(Long.MAX_VALUE);
-        }
-
-        @Override
-        public boolean hasRoomToFlush() {
-            return freeSpace.isEmpty() || freeSpace.get().hasRoomToFlush();
-        }
-
-        @Override
-        public int storeLost() {
-            shards.forEach(ShardRunner::onStoreLost);
-            return shards.size();
         }
     }
 
@@ -594,21 +554,6 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    /** Others take no part with this node. An answer, not a mistake: it has no stack trace. */
-    private static final class RefusedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        RefusedException(String reason) {
-            super(reason, null, false, false);
-        }
-
-        @Override
-        @SuppressWarnings("OverrideThrowableToString") // It is printed as the reason of the end.
-        public String toString() {
-            return String.valueOf(getMessage());
-        }
-    }
-
     // ---- ShardRunner.Node
 
     @Override
@@ -678,6 +623,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public boolean diskIsFull() {
         return freeSpace.isPresent() && freeSpace.get().isLow();
+    }
+
+    @Override
+    public boolean diskIsExhausted() {
+        return freeSpace.isPresent() && !freeSpace.get().hasRoomToFlush();
     }
 
     @Override
@@ -753,7 +703,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     /** What uses the files. */
     private void closeUsers() {
-        files.waitForRoom(false);
+        files.room().setWaiting(false);
+        spaceKeeper.ifPresent(SpaceKeeper::close);
         shards.forEach(ShardRunner::close);
         control.close();
         copiers.shutdownNow();

@@ -11,22 +11,28 @@ import org.slf4j.LoggerFactory;
  * Whether the disk of a data directory has room for more writes. Some room is kept, for what was
  * taken already: log and memory are still to become files, and compactions write before they
  * delete. So a disk that fills up ends writes before anything fails, and they go on when there is
- * room again.
+ * room again. {@link Room} deals with a disk that another program has filled.
  *
  * <p>Used by any thread. The system is asked ten times a second at most.
  */
 public final class FreeSpace {
     /** What three nodes on one disk may write of what they have taken. */
-    static final long RESERVE_BYTES = 256L << 20;
+    static final long KEPT_BYTES = 256L << 20;
 
     /**
-     * Where less than this part of what is kept is left, stores flush nothing: a store that finds
-     * no room is of no use until its node starts again.
+     * Where less than this part of that is left, the store is flushed only to delete tables: one
+     * that finds no room takes no writes until it has recovered.
      */
     private static final int FLUSHING_PART = 2;
 
     /** Of a small disk a part is kept: a fifth. */
-    private static final int RESERVED_PART = 5;
+    private static final int KEPT_PART = 5;
+
+    /** Writes go on when this part more is free: files come and go all the time. */
+    private static final int RETURNING_PART = 16;
+
+    /** Compactions may always take this part of what is free, so that small ones go on. */
+    private static final int COMPACTING_PART = 4;
 
     private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
@@ -42,6 +48,8 @@ public final class FreeSpace {
     private volatile DiskSpace last = new DiskSpace(0, 0);
     private volatile long spareBytes = Long.MAX_VALUE;
     private volatile boolean lowToFlush;
+    private volatile long compactionBytes;
+    private volatile long missingReserveBytes;
 
     FreeSpace(String name, Gauge gauge) {
         this.name = name;
@@ -70,6 +78,27 @@ public final class FreeSpace {
         return !lowToFlush;
     }
 
+    /** What compactions may write without taking the room that flushes need. */
+    long compactionRoomBytes() {
+        DiskSpace space = space();
+        return Math.max(
+                space.freeBytes() - keptBytes(space, 0) / FLUSHING_PART,
+                space.freeBytes() / COMPACTING_PART);
+    }
+
+    /**
+     * Keeps room for one compaction and for what the reserve lacks. So writes do not go on because
+     * the reserve was released.
+     */
+    void keepBesides(long compactionBytes, long missingReserveBytes) {
+        this.compactionBytes = compactionBytes;
+        this.missingReserveBytes = missingReserveBytes;
+    }
+
+    private static long keptBytes(DiskSpace space, long compactionBytes) {
+        return Math.min(KEPT_BYTES + compactionBytes, space.totalBytes() / KEPT_PART);
+    }
+
     /** All zero as long as the system has not told it. */
     DiskSpace space() {
         lookNowAndThen();
@@ -93,11 +122,14 @@ public final class FreeSpace {
             return;
         }
         last = space;
-        long reserveBytes = Math.min(RESERVE_BYTES, space.totalBytes() / RESERVED_PART);
-        lowToFlush = space.freeBytes() < reserveBytes / FLUSHING_PART;
+        long keptBytes = keptBytes(space, compactionBytes) + missingReserveBytes;
+        lowToFlush = space.freeBytes() < keptBytes(space, 0) / FLUSHING_PART;
         boolean wasLow = spareBytes < 0;
-        boolean isLow = space.freeBytes() < reserveBytes;
-        spareBytes = space.freeBytes() - reserveBytes;
+        if (wasLow) {
+            keptBytes += keptBytes(space, 0) / RETURNING_PART;
+        }
+        boolean isLow = space.freeBytes() < keptBytes;
+        spareBytes = space.freeBytes() - keptBytes;
         if (isLow != wasLow) {
             if (isLow) {
                 LOG.error(

@@ -28,6 +28,13 @@ public interface RecordLog extends Closeable {
     /** What was appended is to become durable; until this call it may wait for more. */
     void write();
 
+    /**
+     * Has the log give back what space it can, since the disk is full. By any thread.
+     *
+     * @param freeBytes of the disk
+     */
+    default void shrink(long freeBytes) {}
+
     @Override
     void close();
 }

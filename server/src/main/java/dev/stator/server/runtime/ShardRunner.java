@@ -96,6 +96,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
             return false;
         }
 
+        default boolean diskIsExhausted() {
+            return false;
+        }
+
         default boolean mayLead() {
             return true;
         }
@@ -512,6 +516,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public boolean diskIsFull() {
         return node.diskIsFull();
+    }
+
+    @Override
+    public boolean diskIsExhausted() {
+        return node.diskIsExhausted();
     }
 
     private void resume(Runnable then) {

@@ -61,6 +61,9 @@ public final class StoreLoop implements AutoCloseable {
     /** The time after which a store that is written to seldom is flushed. */
     private static final long FLUSH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** How often a flush that waits for room looks for it. */
+    private static final long ROOM_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** How long what was given waits for more. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -90,7 +93,7 @@ public final class StoreLoop implements AutoCloseable {
     private static final long TIDY_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** What the node writes to; closed with the loop. */
-    public record Stores(PartitionStore items, ChangeLog changes, Backlog backlog) {}
+    public record Stores(PartitionStore items, ChangeLog changes, Backlog backlog, Room room) {}
 
     /**
      * When the store is written and flushed, and how far it may be behind.
@@ -168,6 +171,7 @@ public final class StoreLoop implements AutoCloseable {
     private final PartitionStore store;
     private final ChangeLog changes;
     private final Backlog backlog;
+    private final Room room;
     private final Bounds bounds;
     private final Listener listener;
     private final Consumer<Throwable> onFailure;
@@ -225,6 +229,7 @@ public final class StoreLoop implements AutoCloseable {
         this.store = stores.items();
         this.changes = stores.changes();
         this.backlog = stores.backlog();
+        this.room = stores.room();
         this.bounds = bounds;
         this.listener = listener;
         this.onFailure = onFailure;
@@ -410,7 +415,9 @@ public final class StoreLoop implements AutoCloseable {
             long untilFlush = lastFlushNanos + FLUSH_AFTER_NANOS - System.nanoTime();
             parking.park(
                     () -> tasks.isEmpty() && !closed,
-                    untilFlush > 0 ? untilFlush : FLUSH_AFTER_NANOS);
+                    listener.hasRoomToFlush()
+                            ? (untilFlush > 0 ? untilFlush : FLUSH_AFTER_NANOS)
+                            : ROOM_LOOK_NANOS);
         } else {
             long left = dueNanos - System.nanoTime();
             if (left > 0 && !closed) {
@@ -451,7 +458,7 @@ public final class StoreLoop implements AutoCloseable {
             return;
         }
         try {
-            store.ingest(file);
+            room.inStore(() -> store.ingest(file));
         } catch (CorruptStoreException e) {
             lose(e);
         }
@@ -530,7 +537,8 @@ public final class StoreLoop implements AutoCloseable {
         }
         writtenSinceFlush += pending.sizeBytes();
         try {
-            store.write(pending.take());
+            List<StoreBatch> batches = pending.take();
+            room.inStore(() -> store.write(batches));
         } catch (CorruptStoreException e) {
             lose(e);
             return;
@@ -586,7 +594,7 @@ public final class StoreLoop implements AutoCloseable {
             Map<Long, Long> lsns = new TreeMap<>();
             CorruptStoreException found = null;
             try {
-                SortedMap<Long, StorePosition> positions = store.flush();
+                SortedMap<Long, StorePosition> positions = room.forStore(store::flush);
                 positions.forEach((group, position) -> lsns.put(group, position.appliedLsn()));
                 if (store.wasReplaced() && isWhole(positions.values())) {
                     store.whole();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +45,8 @@ public final class WalLoop implements RecordLog {
      */
     private static final long SETTLE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    private static final long NOT_ASKED = -1;
+
     private record Append(int shard, GroupId group, ReplicaRecord record) {}
 
     private final SharedWal wal;
@@ -57,6 +60,9 @@ public final class WalLoop implements RecordLog {
     private volatile boolean closed;
     private int syncsSinceReclaim;
     private int segmentsAtReclaim;
+
+    /** What the disk had free when the log was asked to shrink. */
+    private final AtomicLong shrinkWithinBytes = new AtomicLong(NOT_ASKED);
 
     public WalLoop(
             String name,
@@ -89,12 +95,21 @@ public final class WalLoop implements RecordLog {
         }
     }
 
+    @Override
+    public void shrink(long freeBytes) {
+        shrinkWithinBytes.set(freeBytes);
+        parking.wake();
+    }
+
     private void run() {
         try {
             List<Append> batch = new ArrayList<>();
             while (!closed) {
                 for (Append next = appends.poll(); next != null; next = appends.poll()) {
                     batch.add(next);
+                }
+                if (shrinkWithinBytes.get() != NOT_ASKED) {
+                    shrinkWithin(shrinkWithinBytes.getAndSet(NOT_ASKED));
                 }
                 if (batch.isEmpty()) {
                     idle();
@@ -121,7 +136,7 @@ public final class WalLoop implements RecordLog {
     }
 
     private boolean hasNothingToDo() {
-        return appends.isEmpty() && !closed;
+        return appends.isEmpty() && !closed && shrinkWithinBytes.get() == NOT_ASKED;
     }
 
     private void write(List<Append> batch) throws IOException {
@@ -172,6 +187,18 @@ public final class WalLoop implements RecordLog {
         }
         for (long group : wal.groupsPinningOldest()) {
             listener.wantsCheckpoint(new GroupId(group));
+        }
+    }
+
+    /** Checkpoints are asked for only where they fit on the disk and free more than they take. */
+    private void shrinkWithin(long freeBytes) throws IOException {
+        wal.deleteReleasedSegments();
+        wal.deleteSpareFiles();
+        long checkpointBytes = 2 * listener.logBytes();
+        if (checkpointBytes < freeBytes
+                && wal.segmentCount() > 1 + checkpointBytes / wal.segmentBytes()) {
+            wal.groupsPinningOldest()
+                    .forEach(group -> listener.wantsCheckpoint(new GroupId(group)));
         }
     }
 

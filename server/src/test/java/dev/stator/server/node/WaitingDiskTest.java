@@ -3,13 +3,18 @@ package dev.stator.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.server.runtime.Room;
 import dev.stator.storage.disk.DiskFile;
 import dev.stator.storage.disk.ForwardingFile;
 import dev.stator.storage.disk.MemoryDisk;
+import dev.stator.storage.disk.Reserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class WaitingDiskTest {
     private static final String NAME = "log";
@@ -17,8 +22,7 @@ class WaitingDiskTest {
     /** How often the next write or sync finds no room, after it has written half. */
     private int failures;
 
-    private boolean mayWait = true;
-    private final WaitingDisk disk = new WaitingDisk(new MemoryDisk(), () -> mayWait);
+    private Room room = new Room(Optional.empty());
 
     /** A file on a disk that is full now and then. */
     private final class File extends ForwardingFile {
@@ -50,7 +54,8 @@ class WaitingDiskTest {
     }
 
     private DiskFile create() throws IOException {
-        return disk.opened(new File(new MemoryDisk().create(NAME)));
+        return new WaitingDisk(new MemoryDisk(), room)
+                .opened(new File(new MemoryDisk().create(NAME)));
     }
 
     private static ByteBuffer text(String text) {
@@ -59,6 +64,7 @@ class WaitingDiskTest {
 
     @Test
     void aWriteThatFoundNoRoomIsRepeatedAsAWhole() throws IOException {
+        room.setWaiting(true);
         try (DiskFile file = create()) {
             failures = 2;
             file.write(text("promised"), 0);
@@ -71,6 +77,7 @@ class WaitingDiskTest {
 
     @Test
     void aFailedSyncIsNotRepeated() throws IOException {
+        room.setWaiting(true);
         try (DiskFile file = create()) {
             failures = 1;
             assertThatThrownBy(file::sync).hasMessageContaining("No space left");
@@ -78,8 +85,22 @@ class WaitingDiskTest {
     }
 
     @Test
+    void aNodeThatStartsTakesAsMuchOfItsReserveAsItNeeds(@TempDir Path directory)
+            throws IOException {
+        Reserve before = new Reserve(directory);
+        for (int i = 0; i < 3; i++) {
+            before.grow();
+        }
+        room = new Room(Optional.of(new Reserve(directory)));
+        try (DiskFile file = create()) {
+            failures = 2;
+            file.write(text("promised"), 0);
+        }
+        assertThat(new Reserve(directory).sizeBytes()).isEqualTo(Reserve.FILE_BYTES);
+    }
+
+    @Test
     void whoStartsOrStopsDoesNotWait() throws IOException {
-        mayWait = false;
         try (DiskFile file = create()) {
             failures = 1;
             assertThatThrownBy(() -> file.write(text("promised"), 0))

@@ -16,8 +16,8 @@ class FreeSpaceTest {
 
     @Test
     void someRoomIsKeptForWhatWasTaken() {
-        assertThat(isLow(FreeSpace.RESERVE_BYTES, LARGE_DISK)).isFalse();
-        assertThat(isLow(FreeSpace.RESERVE_BYTES - 1, LARGE_DISK)).isTrue();
+        assertThat(isLow(FreeSpace.KEPT_BYTES, LARGE_DISK)).isFalse();
+        assertThat(isLow(FreeSpace.KEPT_BYTES - 1, LARGE_DISK)).isTrue();
     }
 
     @Test
@@ -28,13 +28,22 @@ class FreeSpaceTest {
 
     @Test
     void storesFlushUntilHalfOfThatIsLeft() {
-        long enough = FreeSpace.RESERVE_BYTES / 2;
+        long enough = FreeSpace.KEPT_BYTES / 2;
         assertThat(new FreeSpace("data", () -> new DiskSpace(enough, LARGE_DISK)).hasRoomToFlush())
                 .isTrue();
         assertThat(
                         new FreeSpace("data", () -> new DiskSpace(enough - 1, LARGE_DISK))
                                 .hasRoomToFlush())
                 .isFalse();
+    }
+
+    @Test
+    void roomIsKeptForACompactionAndForWhatTheReserveLacks() {
+        long free = FreeSpace.KEPT_BYTES + 30;
+        FreeSpace space = new FreeSpace("data", () -> new DiskSpace(free, LARGE_DISK));
+        space.keepBesides(20, 11);
+        assertThat(space.spareBytes()).isEqualTo(-1);
+        assertThat(space.compactionRoomBytes()).isEqualTo(free - FreeSpace.KEPT_BYTES / 2);
     }
 
     @Test

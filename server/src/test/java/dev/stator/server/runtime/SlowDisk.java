@@ -10,10 +10,13 @@ import dev.stator.storage.store.ItemVisitor;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.StoreFile;
+import dev.stator.storage.store.StoreFullException;
 import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,12 @@ final class SlowDisk implements PartitionStore {
     final Semaphore stands = new Semaphore(1);
     final AtomicInteger writes = new AtomicInteger();
     volatile boolean broken;
+    volatile boolean isFull;
+
+    /** The first call of each kind finds no room. */
+    volatile boolean findsNoRoomAtFirst;
+
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
     volatile boolean damagedForWrites;
     volatile boolean isCold;
     volatile boolean replaced;
@@ -37,6 +46,7 @@ final class SlowDisk implements PartitionStore {
 
     @Override
     public SortedMap<Long, StorePosition> flush() throws IOException {
+        checkRoom("flush");
         flushing = true;
         SortedMap<Long, StorePosition> flushed = memory.flush();
         begun.release();
@@ -72,6 +82,12 @@ final class SlowDisk implements PartitionStore {
         replaced = false;
     }
 
+    private void checkRoom(String call) throws StoreFullException {
+        if (isFull || (findsNoRoomAtFirst && refused.add(call))) {
+            throw new StoreFullException(call, new IOException("No space left on device"));
+        }
+    }
+
     private void checkSound() throws CorruptStoreException {
         if (damagedForWrites) {
             throw new CorruptStoreException("a block");
@@ -88,6 +104,7 @@ final class SlowDisk implements PartitionStore {
     @Override
     public void write(List<StoreBatch> written) throws IOException {
         checkSound();
+        checkRoom("write");
         stands.acquireUninterruptibly();
         written.forEach(batch -> writes.addAndGet(batch.writes().size()));
         memory.write(written);
@@ -117,6 +134,7 @@ final class SlowDisk implements PartitionStore {
     @Override
     public void ingest(StoreFile file) throws IOException {
         checkSound();
+        checkRoom("ingest");
         memory.ingest(file);
     }
 

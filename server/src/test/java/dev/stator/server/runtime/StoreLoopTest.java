@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,10 @@ class StoreLoopTest {
     static StoreLoop.Stores stores(PartitionStore items, ChangeLog changes) {
         try {
             return new StoreLoop.Stores(
-                    items, changes, Backlog.open(new MemoryDisk(), changes, _ -> {}));
+                    items,
+                    changes,
+                    Backlog.open(new MemoryDisk(), changes, _ -> {}),
+                    new Room(Optional.empty()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -68,6 +68,7 @@ public final class LevelChecker implements ShardWatch {
                     IndexMessage.ListEntries _,
                     IndexMessage.EntriesListed _ ->
                     8;
+            case Message.DiskFull _ -> 9;
             case MetadataMessage.GroupsEnded _, MetadataMessage.PushSplits _ -> 7;
             case SplitMessage _, MetadataMessage.PushPieces _, SnapshotMessage.SenderBusy _ -> 6;
             case Message.PartitionAnswer(var _, PartitionResponse.Moved _) -> 6;

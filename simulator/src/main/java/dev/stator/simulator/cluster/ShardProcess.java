@@ -560,6 +560,16 @@ final class ShardProcess implements ShardPort {
     }
 
     @Override
+    public boolean diskIsFull() {
+        return process.node().diskIsFull();
+    }
+
+    @Override
+    public boolean diskIsExhausted() {
+        return diskIsFull();
+    }
+
+    @Override
     public boolean storeKeepsUp() {
         return process.storeProcess().keepsUp();
     }

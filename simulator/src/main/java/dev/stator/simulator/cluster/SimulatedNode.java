@@ -86,6 +86,7 @@ public final class SimulatedNode {
     private MemoryPartitionStore store = new MemoryPartitionStore();
     private NodeConditions conditions;
     private long downSinceNanos;
+    private long diskFullUntilNanos;
     private @Nullable NodeProcess process;
     private long starts;
     private long wipes;
@@ -184,6 +185,15 @@ public final class SimulatedNode {
 
     public void setConditions(NodeConditions changed) {
         conditions = changed;
+    }
+
+    /** The disk is full up to this time of the simulation. */
+    public void fillDiskUntil(long nanos) {
+        diskFullUntilNanos = nanos;
+    }
+
+    boolean diskIsFull() {
+        return simulation().nowNanos() < diskFullUntilNanos;
     }
 
     public WallClock wallClock() {

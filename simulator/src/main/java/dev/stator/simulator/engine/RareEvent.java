@@ -31,6 +31,7 @@ public enum RareEvent {
     SYNC_FAILED("a sync fails, and the node stops"),
     WRITE_FAILED("a write fails, and the node stops"),
     DIRECTORY_SYNC_FAILED("the sync of a directory fails, and the node stops"),
+    DISK_FULL("a disk is full"),
     SYNC_SLOW("a disk takes long to sync"),
     APPLY_SLOW("a store takes long to write"),
     READ_SLOW("a store takes long to read"),

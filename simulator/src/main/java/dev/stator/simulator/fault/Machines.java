@@ -43,6 +43,7 @@ final class Machines {
         for (SimulatedNode node : cluster.nodes()) {
             node.setConditions(usual);
             node.disarm();
+            node.fillDiskUntil(0);
             if (clocksToo) {
                 node.clock().setRate(1);
             }
@@ -143,6 +144,19 @@ final class Machines {
         // Directories are synced for a new segment only.
         boolean seldom = fault == SimulatedDisk.Fault.DIRECTORY_SYNC;
         node.arm(fault, seldom ? 0 : random.nextInt(20));
+    }
+
+    /** Their logs still find room, as they do in the reserve of a real node. */
+    void fillDisks() {
+        List<SimulatedNode> others = new ArrayList<>(cluster.nodes());
+        int count = random.nextInt(3) == 0 ? others.size() : 1 + random.nextInt(2);
+        for (int i = 0; i < count; i++) {
+            SimulatedNode node = others.remove(random.nextInt(others.size()));
+            long millis = 200 + random.nextLong(8_000);
+            simulation.note("the disk of " + node.name() + " is full for " + millis + " ms");
+            node.fillDiskUntil(simulation.nowNanos() + millis * MILLIS);
+        }
+        simulation.happened(RareEvent.DISK_FULL);
     }
 
     void damage() {

@@ -79,6 +79,11 @@ public record Swarm(
     private static final int SHARD_MILLIS_MIN = 3_000;
     private static final int SHARD_MILLIS_MORE = 5_000;
 
+    /** These are drawn after all else, and each comes in one history of so many. */
+    private static final List<Fault> RARE = List.of(Fault.FULL);
+
+    private static final int RARE_ONE_IN = 6;
+
     /** Disks, from one that is hardly there to one that spins and is shared. */
     private static final List<Latency> SYNCS =
             List.of(
@@ -126,6 +131,36 @@ public record Swarm(
      * @param kinds that may come; how often is drawn for each, and it may be never
      */
     public static Swarm draw(SplittableRandom random, List<Fault> kinds) {
+        Swarm usual = drawUsual(random, kinds);
+        List<Fault> lots = new ArrayList<>(usual.lots);
+        for (Fault kind : RARE) {
+            if (random.nextInt(RARE_ONE_IN) == 0 && kinds.contains(kind)) {
+                lots.addAll(List.of(kind, kind));
+            }
+        }
+        return usual.with(lots);
+    }
+
+    private Swarm with(List<Fault> others) {
+        return new Swarm(
+                others,
+                everyNanosMax,
+                shards,
+                widePartitions,
+                bulk,
+                indexed,
+                transacted,
+                streamed,
+                moving,
+                rolling,
+                specialized,
+                usual,
+                backlogs,
+                expiring,
+                climbing);
+    }
+
+    private static Swarm drawUsual(SplittableRandom random, List<Fault> kinds) {
         List<Fault> lots = new ArrayList<>();
         for (Fault kind : kinds) {
             int weight = weight(kind, random);
@@ -204,6 +239,7 @@ public record Swarm(
         List<Fault> all = new ArrayList<>(lots);
         all.addAll(kinds);
         all.removeAll(List.of(Fault.DAMAGE, Fault.DRIFT));
+        all.removeAll(RARE);
         return new Swarm(
                 all,
                 everyNanosMax,
@@ -253,8 +289,9 @@ public record Swarm(
     }
 
     private static int weight(Fault kind, SplittableRandom random) {
-        int weight = random.nextInt(WEIGHT_MAX);
+        int weight = RARE.contains(kind) ? 0 : random.nextInt(WEIGHT_MAX);
         return switch (kind) {
+            case FULL -> 0;
             case DAMAGE -> random.nextInt(DAMAGED_ONE_IN) == 0 ? Math.max(1, weight) : 0;
             case DRIFT -> random.nextInt(DRIFTING_ONE_IN) == 0 ? Math.max(1, weight) : 0;
             case CRASH, PARTITION, HUNT, STORM, SIEVE, CORRUPT, PAUSE, CLOCK, SLOW, DISK -> weight;

@@ -87,7 +87,7 @@ final class DirectoryLock implements AutoCloseable {
             if (Arrays.equals(content, DELETED)) {
                 throw new DirectoryLockedException(directory.toString(), "another process");
             }
-            write(channel, self().getBytes(StandardCharsets.UTF_8));
+            nameHolder(channel);
             held = true;
             return new DirectoryLock(file, channel, existed ? content : null);
         } finally {
@@ -100,6 +100,17 @@ final class DirectoryLock implements AutoCloseable {
     private static void write(FileChannel channel, byte[] content) throws IOException {
         channel.write(ByteBuffer.wrap(content), 0);
         channel.truncate(content.length);
+    }
+
+    /** The name serves a message only, so a full disk does without it. */
+    private static void nameHolder(FileChannel channel) throws IOException {
+        try {
+            write(channel, self().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            if (!DiskSpace.isExhaustedBy(e)) {
+                throw e;
+            }
+        }
     }
 
     private static String self() {

@@ -33,7 +33,7 @@ final class BackgroundRate {
     static final int NEWEST_FILES_MAX = 12;
 
     /** With less room on the disk, what compactions free is needed at once. */
-    private static final long FREE_BYTES_MIN = 1L << 30;
+    static final long FREE_BYTES_MIN = 1L << 30;
 
     /** While tombstones slow scans down. The upper levels are compacted in seconds at this rate. */
     static final long BYTES_PER_SECOND_HURRIED = 64L << 20;

@@ -24,6 +24,7 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
      * Applies batches in their order, all of them or none, together with their positions. Visible
      * to readers when this returns.
      *
+     * @throws StoreFullException where the disk has no room; so do flushes and ingestions
      * @throws StoreException where the storage engine fails; the store is then of no use any more
      */
     void write(List<StoreBatch> batches) throws IOException;
@@ -46,6 +47,14 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
     /** Empty for a store that has no files, or cannot tell at the moment. Never waits. */
     default Optional<StoreStatus> status() {
         return Optional.empty();
+    }
+
+    /**
+     * Tells the store how much its compactions may write, and lets it give back the space of groups
+     * that were removed. To be called several times a second, by one thread; it waits for no work.
+     */
+    default StoreSpace fitInto(long compactionRoomBytes) throws IOException {
+        return StoreSpace.NONE;
     }
 
     /** The store as it is now, to read from. */

@@ -215,6 +215,15 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
+    public StoreSpace fitInto(long compactionRoomBytes) throws IOException {
+        try {
+            return enter().fitInto(compactionRoomBytes);
+        } finally {
+            leave();
+        }
+    }
+
+    @Override
     public StoreView view() {
         try {
             return enter().view();

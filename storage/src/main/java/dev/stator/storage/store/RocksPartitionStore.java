@@ -70,6 +70,11 @@ public final class RocksPartitionStore implements PartitionStore {
     private final RocksFileSize fileSize;
     private final TombstoneCompactor tombstones;
     private final RocksScans scans;
+    private final RocksSpace diskSpace;
+
+    /** Held while rows are added. */
+    private final Object adding = new Object();
+
     private final GetMeter gets = new GetMeter();
     private final ReadOptions reads = new ReadOptions();
     private final ReadOptions memoryReads =
@@ -87,6 +92,7 @@ public final class RocksPartitionStore implements PartitionStore {
         this.fileSize = new RocksFileSize(db, items, settings.database.maxOpenFiles());
         this.tombstones = new TombstoneCompactor(db, items, throttle, guard);
         this.scans = new RocksScans(db, items, tombstones);
+        this.diskSpace = new RocksSpace(db, families, settings, directory, new Reclaiming());
     }
 
     /**
@@ -120,7 +126,7 @@ public final class RocksPartitionStore implements PartitionStore {
         if (options.losesUnsynced()) {
             SyncedLengths.loseUnsynced(directory);
         }
-        RocksSettings settings = new RocksSettings(options, create);
+        RocksSettings settings = new RocksSettings(options, directory, create);
         if (options.losesUnsynced()) {
             settings.note(new SyncedLengths(directory));
         }
@@ -183,7 +189,10 @@ public final class RocksPartitionStore implements PartitionStore {
                 addPosition(batch, writes);
             }
             throttle.onWrite(writes.getDataSize(), deletes(batches));
-            db.write(settings.write, writes);
+            synchronized (adding) {
+                db.write(settings.write, writes);
+            }
+            diskSpace.written(batches);
         } catch (RocksDBException e) {
             throw failure("writing", e);
         } finally {
@@ -373,6 +382,20 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
+    public StoreSpace fitInto(long compactionRoomBytes) throws IOException {
+        if (!guard.tryEnter()) {
+            return StoreSpace.NONE;
+        }
+        try {
+            return diskSpace.fitInto(compactionRoomBytes);
+        } catch (RocksDBException e) {
+            throw failure("measuring its files", e);
+        } finally {
+            guard.leave();
+        }
+    }
+
+    @Override
     public StoreView view() {
         guard.enter();
         return new View(db.getSnapshot());
@@ -398,8 +421,14 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
+    /**
+     * A RocksDB that lacks room queues each flush and refuses one a second, and it recovers only
+     * once that queue is empty. So an empty write asks first, which fails at once.
+     */
     private void flushFamilies() throws RocksDBException {
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+        try (WriteBatch nothing = new WriteBatch();
+                FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+            db.write(settings.write, nothing);
             db.flush(options, List.of(items, positionsFamily));
         }
     }
@@ -444,16 +473,22 @@ public final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public void ingest(StoreFile file) throws IOException {
+        boolean mayBeRepeated = false;
         guard.enter();
         try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
             options.setMoveFiles(true).setWriteGlobalSeqno(false);
             List<String> paths = List.of(((RocksStoreFile) file).path().toString());
-            throttle.flushing(() -> db.ingestExternalFile(items, paths, options));
+            synchronized (adding) {
+                throttle.flushing(() -> db.ingestExternalFile(items, paths, options));
+            }
         } catch (RocksDBException e) {
+            mayBeRepeated = lacksRoom(e);
             throw failure("ingesting a file", e);
         } finally {
             guard.leave();
-            file.discard();
+            if (!mayBeRepeated) {
+                file.discard();
+            }
         }
     }
 
@@ -503,6 +538,7 @@ public final class RocksPartitionStore implements PartitionStore {
         }
         throttle.end();
         tombstones.cancel();
+        diskSpace.cancel();
         if (!guard.awaitUnused(CLOSE_MILLIS_MAX)) {
             throw new StoreException("the store is still in use");
         }
@@ -511,6 +547,7 @@ public final class RocksPartitionStore implements PartitionStore {
 
     private void closeNatives() {
         tombstones.close();
+        diskSpace.close();
         reads.close();
         memoryReads.close();
         items.close();
@@ -521,9 +558,22 @@ public final class RocksPartitionStore implements PartitionStore {
 
     private static StoreException failure(String action, RocksDBException cause) {
         String message = "the store failed " + action + ": " + cause.getMessage();
+        if (lacksRoom(cause)) {
+            return new StoreFullException(message, cause);
+        }
         return isDamage(cause)
                 ? new CorruptStoreException(message, cause)
                 : new StoreException(message, cause);
+    }
+
+    /**
+     * RocksDB recovers from this error by itself: it looks every 5 s whether a memtable fits on the
+     * disk, and flushes ({@code SstFileManagerImpl::ClearError}). It does not from an exceeded
+     * quota.
+     */
+    private static boolean lacksRoom(RocksDBException cause) {
+        Status status = cause.getStatus();
+        return status != null && status.getSubCode() == Status.SubCode.NoSpace;
     }
 
     /** A file that is missing has no code of its own. */
@@ -533,6 +583,34 @@ public final class RocksPartitionStore implements PartitionStore {
         return (status != null && status.getCode() == Status.Code.Corruption)
                 || message.contains("No such file or directory")
                 || message.contains("does not exist (create_if_missing is false)");
+    }
+
+    private final class Reclaiming implements RocksSpace.Store {
+        @Override
+        public UseGuard guard() {
+            return guard;
+        }
+
+        @Override
+        public boolean mayHaveRows(StoreRange range) {
+            return scans.mayHaveRows(range);
+        }
+
+        @Override
+        public boolean deleteIfEmpty(StoreRange range) throws RocksDBException {
+            synchronized (adding) {
+                boolean isEmpty = !scans.mayHaveRows(range);
+                if (isEmpty) {
+                    db.deleteRange(items, settings.write, range.from(), range.to());
+                }
+                return isEmpty;
+            }
+        }
+
+        @Override
+        public void flush() throws RocksDBException {
+            throttle.flushing(RocksPartitionStore.this::flushFamilies);
+        }
     }
 
     private final class View implements StoreView {

@@ -1,5 +1,6 @@
 package dev.stator.storage.store;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.AbstractNativeReference;
@@ -105,9 +106,11 @@ final class RocksSettings implements AutoCloseable {
     final WriteOptions write;
     final RateLimiter limiter;
     final SstFileManager deleter;
+    final CompactionLimit compactionLimit;
 
-    RocksSettings(RocksStoreOptions options, boolean create) throws StoreException {
+    RocksSettings(RocksStoreOptions options, Path directory, boolean create) throws StoreException {
         deleter = own(deleter());
+        compactionLimit = new CompactionLimit(deleter, directory);
         limiter =
                 own(
                         new RateLimiter(
@@ -187,6 +190,7 @@ final class RocksSettings implements AutoCloseable {
                 .setAllowConcurrentMemtableWrite(false)
                 .setParanoidChecks(true)
                 .setAvoidFlushDuringShutdown(true)
+                .setManifestPreallocationSize(FILE_BUFFER_BYTES)
                 .setBytesPerSync(BYTES_PER_SYNC)
                 .setWritableFileMaxBufferSize(FILE_BUFFER_BYTES)
                 .setSkipStatsUpdateOnDbOpen(true)

@@ -292,6 +292,11 @@ public final class SharedWal implements AutoCloseable {
         return deleted;
     }
 
+    /** Gives the space of the files back that are kept to be segments again. */
+    public void deleteSpareFiles() throws IOException {
+        spares.deleteAll();
+    }
+
     /** Ends the use of the log. What was appended since the last sync may be lost. */
     @Override
     public void close() throws IOException {

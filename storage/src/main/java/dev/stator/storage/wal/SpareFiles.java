@@ -53,6 +53,12 @@ final class SpareFiles {
         names.addAll(taken);
     }
 
+    void deleteAll() throws IOException {
+        for (String name = names.poll(); name != null; name = names.poll()) {
+            disk.delete(name);
+        }
+    }
+
     /** A file to make the next segment from; null where there is none. */
     @Nullable String next() {
         return names.poll();

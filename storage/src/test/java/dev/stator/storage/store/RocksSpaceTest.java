@@ -1,0 +1,242 @@
+package dev.stator.storage.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store on a disk that is short of room. The first byte of a key is its group. */
+@Timeout(120)
+class RocksSpaceTest {
+    private static final RocksStoreOptions OPTIONS = new RocksStoreOptions(8 << 20, 8 << 20);
+    private static final long SHORT_BYTES = 100 << 20;
+    private static final int ROW_BYTES = 16 << 10;
+
+    /** Two MiB. */
+    private static final int ROWS = 128;
+
+    private final SplittableRandom random = new SplittableRandom(1);
+    @TempDir private Path directory;
+
+    @SuppressWarnings("NullAway.Init") // Each test creates it.
+    private RocksPartitionStore store;
+
+    private boolean isMounted;
+    private long lsn;
+
+    @AfterEach
+    void close() throws Exception {
+        if (store != null) {
+            store.closeWithoutFlush();
+        }
+        if (isMounted) {
+            assertThat(run("umount", directory.toString())).isTrue();
+        }
+    }
+
+    private static boolean run(String... command) throws InterruptedException {
+        try {
+            return new ProcessBuilder(command).start().waitFor() == 0;
+        } catch (IOException noSuchCommand) {
+            return false;
+        }
+    }
+
+    private void create() throws IOException {
+        store = RocksPartitionStore.create(directory.resolve("store"), OPTIONS);
+    }
+
+    private void reopen() throws IOException {
+        store.closeWithoutFlush();
+        store = RocksPartitionStore.open(directory.resolve("store"), OPTIONS);
+    }
+
+    private List<StoreWrite> rows(int group, int count) {
+        List<StoreWrite> rows = new ArrayList<>();
+        for (int row = 0; row < count; row++) {
+            byte[] value = new byte[ROW_BYTES];
+            random.nextBytes(value);
+            rows.add(new StoreWrite.Put(new byte[] {(byte) group, (byte) row}, value));
+        }
+        return rows;
+    }
+
+    private void write(int group, int count) throws IOException {
+        store.write(List.of(new StoreBatch(group, ++lsn, rows(group, count), List.of())));
+    }
+
+    /** Gives the group a file of its own in the lowest level. */
+    private void ingest(int group) throws IOException {
+        StoreFile file = store.newFile();
+        file.append(rows(group, ROWS));
+        file.finish();
+        store.ingest(file);
+    }
+
+    private static StoreRange range(int group) {
+        return new StoreRange(new byte[] {(byte) group}, new byte[] {(byte) (group + 1)});
+    }
+
+    private void remove(int group) throws IOException {
+        store.write(List.of(StoreBatch.removing(group, List.of(new RangeDelete(range(group))))));
+    }
+
+    private static int count(StoreReader reader, int group) throws IOException {
+        List<byte[]> keys = new ArrayList<>();
+        reader.scan(range(group), (key, _) -> keys.add(key));
+        return keys.size();
+    }
+
+    private static void until(Callable<Boolean> condition) throws Exception {
+        while (!condition.call()) {
+            assertThat(Thread.interrupted()).as("timed out").isFalse();
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+
+    private void awaitGroupsInFiles(int groups, long roomBytes) throws Exception {
+        until(() -> store.fitInto(roomBytes).fileBytes() < (groups + 0.25) * ROWS * ROW_BYTES);
+    }
+
+    @Test
+    void theFilesOfARemovedGroupGoWithoutAnyRoomForCompactions() throws Exception {
+        create();
+        ingest(1);
+        ingest(2);
+        ingest(3);
+        remove(2);
+        awaitGroupsInFiles(2, 0);
+        reopen();
+        assertThat(List.of(count(store, 1), count(store, 2), count(store, 3)))
+                .containsExactly(ROWS, 0, ROWS);
+    }
+
+    @Test
+    void aFileThatARemovedGroupSharesIsCompacted() throws Exception {
+        create();
+        write(1, ROWS);
+        write(2, ROWS);
+        store.flush();
+        remove(1);
+        awaitGroupsInFiles(1, SHORT_BYTES);
+        assertThat(count(store, 2)).isEqualTo(ROWS);
+    }
+
+    @Test
+    void whatWasRemovedBeforeAStartGoesAfterIt() throws Exception {
+        create();
+        ingest(1);
+        store.fitInto(0);
+        remove(1);
+        store.flush();
+        reopen();
+        awaitGroupsInFiles(0, 0);
+    }
+
+    @Test
+    void rowsThatAViewSeesOrThatCameBackStay() throws Exception {
+        create();
+        ingest(1);
+        ingest(2);
+        ingest(3);
+        remove(1);
+        remove(2);
+        ingest(2);
+        try (StoreView view = store.view()) {
+            remove(3);
+            until(() -> store.fitInto(SHORT_BYTES).fileBytes() < 3.25 * ROWS * ROW_BYTES);
+            assertThat(count(view, 3)).isEqualTo(ROWS);
+        }
+        until(() -> store.fitInto(SHORT_BYTES).wantedBytes() == 0);
+        assertThat(List.of(count(store, 1), count(store, 2), count(store, 3)))
+                .containsExactly(0, ROWS, 0);
+    }
+
+    @Test
+    void compactionsWaitForRoomAndStallNoFlushMeanwhile() throws Exception {
+        create();
+        int flushes = 40;
+        for (int i = 0; i < flushes; i++) {
+            store.fitInto(0);
+            write(1, 1);
+            store.flush();
+        }
+        assertThat(store.newestFiles()).isEqualTo(flushes);
+        until(() -> {
+            store.fitInto(SHORT_BYTES);
+            return store.newestFiles() == 0;
+        });
+    }
+
+    private void fillAllBut(int bytes) throws IOException {
+        Path gap = Files.write(directory.resolve("gap"), new byte[bytes]);
+        try (OutputStream filling = Files.newOutputStream(directory.resolve("other"))) {
+            while (true) {
+                filling.write(new byte[1 << 20]);
+            }
+        } catch (IOException full) {
+            assertThat(full).hasMessageContaining("No space left");
+        }
+        Files.delete(gap);
+    }
+
+    private boolean flushes() throws IOException {
+        try {
+            store.flush();
+            return true;
+        } catch (StoreFullException e) {
+            return false;
+        }
+    }
+
+    /** Needs the right to mount a file system. */
+    @Test
+    void aStoreWhoseCompactionHasFilledTheDiskRecoversWithTheRoom() throws Exception {
+        isMounted =
+                run("mount", "-t", "tmpfs", "-o", "size=64m", "stator-test", directory.toString());
+        assumeTrue(isMounted, "no right to mount a file system");
+        create();
+        store.fitInto(0);
+        for (int group = 1; group <= 5; group++) {
+            write(0, 1); // The files overlap, so none is moved down as it is.
+            write(group, ROWS);
+            store.flush();
+        }
+        fillAllBut(1 << 20);
+        store.fitInto(SHORT_BYTES);
+        Path log = directory.resolve("store").resolve("LOG");
+        until(() -> Files.readString(log).contains("No space left"));
+        assertThatThrownBy(
+                        () -> {
+                            write(6, ROWS);
+                            store.flush();
+                        })
+                .isInstanceOf(StoreFullException.class);
+        assertThat(count(store, 5)).isEqualTo(ROWS);
+
+        Files.delete(directory.resolve("other"));
+        until(this::flushes);
+        write(7, ROWS);
+        store.flush();
+        reopen();
+        assertThat(List.of(count(store, 1), count(store, 7))).containsOnly(ROWS);
+    }
+}
