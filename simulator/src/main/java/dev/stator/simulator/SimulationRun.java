@@ -109,7 +109,10 @@ public final class SimulationRun {
         this.options = options;
         this.trace = trace;
         this.simulation = new Simulation(seed, trace);
-        Swarm drawn = Swarm.draw(simulation.split(), options.faults());
+        Swarm drawn =
+                options.bug() == PlantedBug.NONE
+                        ? Swarm.draw(simulation.split(), options.faults())
+                        : Swarm.drawUsual(simulation.split(), options.faults());
         this.swarm = options.size().isPresent() ? drawn.large(options.faults()) : drawn;
         this.checkers =
                 new Checkers(simulation, new Guarantees(simulation, swarm.clocksWithinBound()));

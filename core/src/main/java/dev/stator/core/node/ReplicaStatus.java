@@ -26,6 +26,7 @@ import java.util.SequencedMap;
  * @param indexLags how far each global secondary index is behind this partition, by the identity of
  *     the index; known where it leads
  * @param expired known where it leads
+ * @param timestampsAheadMillis of the clock, where that stops transactions; else zero
  * @param missingEntries of the log, by member; known where it leads
  * @param origin with the range that the partition began with
  * @param heat what follows from the requests that it has taken lately
@@ -44,6 +45,7 @@ public record ReplicaStatus(
         boolean damaged,
         SequencedMap<TableId, Propagator.Lag> indexLags,
         ExpiredItems expired,
+        long timestampsAheadMillis,
         SequencedMap<NodeId, Long> missingEntries,
         ReplicaDescriptor origin,
         SplitMessage.Verdict heat) {
@@ -89,6 +91,7 @@ public record ReplicaStatus(
                 replica.storage().isDamaged(),
                 replica.indexes().lags(),
                 replica.partition().expiredItems(),
+                replica.partition().timestampsAheadMillis(),
                 group.missingEntries(),
                 replica.descriptor(),
                 replica.storage().heat());

@@ -131,7 +131,7 @@ public final class Partition {
                         this,
                         host,
                         new Splitter.Parts(serving, writes, ownCommands, rules, target));
-        writes.deleted(this.state.maxDeleteMicros());
+        writes.timestamps().deleted(this.state.maxDeleteMicros());
         narrow();
     }
 
@@ -298,7 +298,7 @@ public final class Partition {
         if (!after.equals(state)) {
             state = after;
             encodedState = encoded;
-            writes.deleted(state.maxDeleteMicros());
+            writes.timestamps().deleted(state.maxDeleteMicros());
             if (effects.split() != null) {
                 narrow();
             }
@@ -615,6 +615,13 @@ public final class Partition {
     /** What has expired and is still there, where this replica leads. */
     public ExpiredItems expiredItems() {
         return expiry.backlog();
+    }
+
+    /**
+     * Returns how far timestamps are ahead of the clock, where that stops transactions; or zero.
+     */
+    public long timestampsAheadMillis() {
+        return writes.timestamps().aheadMillis();
     }
 
     /** The leader, as far as this replica knows. */

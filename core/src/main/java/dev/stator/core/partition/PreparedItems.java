@@ -1,11 +1,8 @@
 package dev.stator.core.partition;
 
 import dev.stator.core.format.Command;
-import dev.stator.core.format.StoredItem;
 import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.PartitionResponse.Conflict;
-import dev.stator.core.wire.PartitionResponse.Served;
-import dev.stator.core.wire.PartitionResponse.Untimely;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -35,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class PreparedItems {
-    private static final long MICROS_PER_MILLI = 1_000;
-
     private final SequencedMap<PlacementKey, Held> held = new LinkedHashMap<>();
 
     /** What a transaction has prepared. */
@@ -65,7 +60,8 @@ final class PreparedItems {
         }
 
         private Conflict conflict(long nowMillis) {
-            return new Conflict(mark, nowMillis - sinceMillis >= Bounds.STALLED_MILLIS);
+            // The clock may have been set back since.
+            return new Conflict(mark, Math.abs(nowMillis - sinceMillis) >= Bounds.STALLED_MILLIS);
         }
     }
 
@@ -116,29 +112,6 @@ final class PreparedItems {
     @Nullable Held unfinished(PlacementKey key) {
         Held present = held.get(key);
         return present == null || present.finishing() ? null : present;
-    }
-
-    /**
-     * Why nothing can be prepared; null where it can.
-     *
-     * @param image the item as it would be prepared on
-     * @param maxDeleteMicros stands for the timestamp of an item that is not there
-     */
-    @Nullable Served refusal(
-            Prepare prepare, @Nullable StoredItem image, long maxDeleteMicros, long nowMillis) {
-        Conflict conflict = conflictOfWrite(prepare.key(), nowMillis);
-        if (conflict != null) {
-            return conflict;
-        }
-        long timestamp = prepare.mark().timestampMicros();
-        long itemMicros = image == null ? maxDeleteMicros : image.timestampMicros();
-        if (timestamp <= itemMicros) {
-            return new Untimely(itemMicros);
-        }
-        long nowMicros = nowMillis * MICROS_PER_MILLI;
-        boolean near =
-                Math.abs(timestamp - nowMicros) <= Bounds.PREPARE_SKEW_MILLIS * MICROS_PER_MILLI;
-        return near ? null : new Untimely(0);
     }
 
     void proposed(Prepare prepare, Optional<Command.Change> change, long nowMillis) {

@@ -58,7 +58,6 @@ import org.jspecify.annotations.Nullable;
 final class Writes {
     private static final Indeterminate INDETERMINATE = new Indeterminate();
     private static final Finished FINISHED = new Finished();
-    private static final long MICROS_PER_MILLI = 1_000;
 
     private final PartitionHost host;
     private final Serving serving;
@@ -67,6 +66,7 @@ final class Writes {
     private final LocalIndexes local;
     private final CollectionSizes collections;
     private final PreparedItems prepared = new PreparedItems();
+    private final Timestamps timestamps;
     private final long tableId;
 
     private final SequencedMap<PlacementKey, KeyQueue> keys = new LinkedHashMap<>();
@@ -77,9 +77,6 @@ final class Writes {
 
     /** Writes that wait for an item, and answers that depend on a pending write. */
     private int waitingCount;
-
-    /** The highest timestamp of a delete that is proposed or known to be applied. */
-    private long maxDeleteMicros;
 
     Writes(
             PartitionHost host,
@@ -93,6 +90,7 @@ final class Writes {
         this.rules = rules;
         this.local = rules.local();
         this.collections = new CollectionSizes(local, items, host);
+        this.timestamps = new Timestamps(host, partition.group());
         this.tableId = partition.tableId();
     }
 
@@ -249,8 +247,10 @@ final class Writes {
     }
 
     private void prepare(KeyQueue queue, Caller caller, Prepare prepare) {
-        Served refusal =
-                prepared.refusal(prepare, queue.image(), maxDeleteMicros, host.wallClockMillis());
+        Served refusal = prepared.conflictOfWrite(prepare.key(), host.wallClockMillis());
+        if (refusal == null) {
+            refusal = timestamps.refusal(prepare.mark().timestampMicros(), queue.image());
+        }
         if (refusal != null) {
             answerUnchanged(queue, caller, refusal);
             return;
@@ -352,7 +352,7 @@ final class Writes {
             prepared.finishProposed(held, write.lsn());
             changed(queue, write, image, effect);
             if (image == null) {
-                deleted(timestamp);
+                timestamps.deleted(timestamp);
             }
         }
     }
@@ -390,7 +390,7 @@ final class Writes {
 
     private void propose(
             KeyQueue queue, Caller caller, Evaluated.Changed changed, boolean expired) {
-        long timestamp = nextTimestamp(queue.image());
+        long timestamp = timestamps.next(queue.image());
         StoredItem image = image(changed, timestamp);
         Optional<CollectionEffect> effect = effect(queue, image);
         if (effect.isPresent() && isTooLarge(queue, effect.get())) {
@@ -415,7 +415,7 @@ final class Writes {
         if (write != null) {
             changed(queue, write, image, effect);
             if (image == null) {
-                deleted(timestamp);
+                timestamps.deleted(timestamp);
             }
         }
     }
@@ -504,13 +504,6 @@ final class Writes {
         pendingBytes += write.command().length;
     }
 
-    /** Later than the item's, and than that of every item that is no more. */
-    private long nextTimestamp(@Nullable StoredItem before) {
-        long now = host.wallClockMillis() * MICROS_PER_MILLI;
-        long afterDeletes = Math.max(now, maxDeleteMicros + 1);
-        return before == null ? afterDeletes : Math.max(afterDeletes, before.timestampMicros() + 1);
-    }
-
     /** Whether no write is proposed, or waits for its item. */
     boolean isIdle() {
         return keys.isEmpty() && proposed.isEmpty();
@@ -525,9 +518,8 @@ final class Writes {
         return lastProposedLsn;
     }
 
-    /** An item was deleted at this time, by this leader or an earlier one. */
-    void deleted(long timestampMicros) {
-        maxDeleteMicros = Math.max(maxDeleteMicros, timestampMicros);
+    Timestamps timestamps() {
+        return timestamps;
     }
 
     /** An entry of the log is committed: what it answers can leave. */
@@ -595,7 +587,7 @@ final class Writes {
             answerWaiting(queue, Refusals.LEADERSHIP_LOST);
         }
         Invariants.check(waitingCount == 0, "a waiting caller was forgotten", waitingCount, 0);
-        maxDeleteMicros = committedMaxDeleteMicros;
+        timestamps.abandon(committedMaxDeleteMicros);
     }
 
     private void answerWaiting(KeyQueue queue, PartitionResponse response) {

@@ -51,6 +51,7 @@ final class Recovery {
 
     private final TransactionPort port;
     private final TransactionLedger ledger;
+    private final TransactionClock clock;
     private final SequencedSet<TransactionId> open = new LinkedHashSet<>();
     private PlacementKey cursor;
     private boolean walking;
@@ -58,7 +59,8 @@ final class Recovery {
     private long restedAtNanos;
     private boolean begun;
 
-    Recovery(TransactionPort port, TransactionLedger ledger, long seed) {
+    Recovery(TransactionPort port, TransactionLedger ledger, TransactionClock clock, long seed) {
+        this.clock = clock;
         this.port = port;
         this.ledger = ledger;
         this.cursor = PlacementKey.atHash(seed);
@@ -243,13 +245,11 @@ final class Recovery {
     }
 
     private boolean isDue(LedgerRecord record) {
-        long age = port.wallMillis() - record.changedMillis();
-        return age
-                > switch (record.state()) {
-                    case BEGUN, COMMITTED -> WriteCoordinator.STALLED_MILLIS;
-                    case CANCELED -> CANCELED_MILLIS;
-                    case FINISHED -> WriteCoordinator.TOKEN_MILLIS;
-                };
+        return switch (record.state()) {
+            case BEGUN, COMMITTED -> clock.hasRested(record, WriteCoordinator.STALLED_MILLIS);
+            case CANCELED -> clock.hasRested(record, CANCELED_MILLIS);
+            case FINISHED -> record.changedMillis() < clock.tokensUntilMillis();
+        };
     }
 
     private void tend(LedgerRecord record, Runnable done) {

@@ -37,8 +37,6 @@ import java.util.function.Consumer;
  * <p>Single owner: the router's thread. Pure.
  */
 public final class Transactions {
-    private static final long MICROS_PER_MILLI = 1_000;
-
     /**
      * Transactions under way, those included whose clients were told that it took too long. At the
      * bound: ServiceUnavailable.
@@ -51,10 +49,10 @@ public final class Transactions {
 
     private final TransactionPort port;
     private final TransactionLedger ledger;
+    private final TransactionClock clock;
     private final Recovery recovery;
     private final long idsHigh;
     private long idsLow;
-    private long lastMicros;
     private int open;
 
     /**
@@ -63,7 +61,8 @@ public final class Transactions {
     public Transactions(TransactionPort port, long seed) {
         this.port = port;
         this.ledger = new TransactionLedger(port);
-        this.recovery = new Recovery(port, ledger, seed);
+        this.clock = new TransactionClock(port);
+        this.recovery = new Recovery(port, ledger, clock, seed);
         this.idsHigh = seed;
     }
 
@@ -99,6 +98,7 @@ public final class Transactions {
 
     /** Time passed. */
     public void tick() {
+        clock.look();
         recovery.tick();
     }
 
@@ -132,15 +132,7 @@ public final class Transactions {
         return new TransactionId(idsHigh, ++idsLow);
     }
 
-    /**
-     * A timestamp for a transaction: the end of the present millisecond, so that what was written
-     * in it is older; later than every one before.
-     *
-     * @param aboveMicros another one that it must exceed
-     */
-    long newTimestampMicros(long aboveMicros) {
-        long now = port.wallMillis() * MICROS_PER_MILLI + MICROS_PER_MILLI - 1;
-        lastMicros = Math.max(now, Math.max(lastMicros, aboveMicros) + 1);
-        return lastMicros;
+    TransactionClock clock() {
+        return clock;
     }
 }

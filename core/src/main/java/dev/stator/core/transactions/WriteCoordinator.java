@@ -37,9 +37,6 @@ final class WriteCoordinator {
     /** How often a transaction is tried with a later timestamp. */
     private static final int ATTEMPTS_MAX = 8;
 
-    /** How long the name that a client gave to a transaction counts after its end. */
-    static final long TOKEN_MILLIS = TimeUnit.MINUTES.toMillis(10);
-
     /** A transaction that began before that is looked after by who meets it. */
     static final long STALLED_MILLIS = TimeUnit.SECONDS.toMillis(5);
 
@@ -47,6 +44,9 @@ final class WriteCoordinator {
             new ApiError.InternalServerError(
                     "The outcome of the transaction is not known: it may have been done, or may"
                             + " still be done, then as a whole.");
+    private static final ApiError CLOCKS_DIFFER =
+            new ApiError.ServiceUnavailable(
+                    "The wall clock of this node is more than 10 s off that of a partition's leader. Nothing was done; correct the clock, or ask another node.");
     private static final ApiError NO_SUCH_TABLE =
             new ApiError.ResourceNotFound(Messages.RESOURCE_NOT_FOUND);
 
@@ -60,6 +60,7 @@ final class WriteCoordinator {
 
     private @Nullable LedgerRecord record;
     private long aboveMicros;
+    private long timestampMicros;
     private int attempts;
 
     /** By item. */
@@ -95,7 +96,7 @@ final class WriteCoordinator {
         LedgerRecord fresh = newRecord();
         transactions
                 .ledger()
-                .begin(fresh, fresh.changedMillis() - TOKEN_MILLIS, client::waits, this::begun);
+                .begin(fresh, transactions.clock().tokensUntilMillis(), client::waits, this::begun);
     }
 
     private LedgerRecord newRecord() {
@@ -167,7 +168,7 @@ final class WriteCoordinator {
             then.accept(new WriteOutcome.Repeated(other.sizes()));
         } else if (other.state() == State.CANCELED) {
             beginAfter(other);
-        } else if (port.wallMillis() - other.changedMillis() < STALLED_MILLIS) {
+        } else if (!transactions.clock().hasRested(other, STALLED_MILLIS)) {
             then.accept(new WriteOutcome.InProgress());
         } else if (other.state() == State.COMMITTED) {
             transactions
@@ -194,9 +195,8 @@ final class WriteCoordinator {
 
     private void prepare() {
         LedgerRecord begun = record();
-        TransactionMark mark =
-                new TransactionMark(
-                        begun.attempt(), begun.key(), transactions.newTimestampMicros(aboveMicros));
+        timestampMicros = transactions.clock().newTimestampMicros(aboveMicros);
+        TransactionMark mark = new TransactionMark(begun.attempt(), begun.key(), timestampMicros);
         replies.clear();
         open = items.size();
         for (int i = 0; i < items.size(); i++) {
@@ -294,12 +294,17 @@ final class WriteCoordinator {
                         all -> {
                             if (all) {
                                 then.accept(new WriteOutcome.Committed(writes));
-                                forget(committed.finished(port.wallMillis()));
+                                forget(committed.finished(endMillis()));
                             } else {
                                 then.accept(new WriteOutcome.Failed(OUTCOME_UNKNOWN, false));
                             }
                         })
                 .start(items);
+    }
+
+    /** The leaders have checked the timestamp, so a clock that is behind cannot age the token. */
+    private long endMillis() {
+        return Math.max(port.wallMillis(), TimeUnit.MICROSECONDS.toMillis(timestampMicros));
     }
 
     /** Notes the end, where a client may ask once more; else nobody needs the record. */
@@ -383,6 +388,9 @@ final class WriteCoordinator {
                     return new WriteOutcome.Failed(NO_SUCH_TABLE, true);
                 }
                 case Reply.Served(PartitionResponse.Untimely(long notAboveMicros)) -> {
+                    if (notAboveMicros == 0 && attempts >= ATTEMPTS_MAX) {
+                        return new WriteOutcome.Failed(CLOCKS_DIFFER, true);
+                    }
                     untimely = true;
                     aboveMicros = Math.max(aboveMicros, notAboveMicros);
                     answers.add(new Answer.Conflict());

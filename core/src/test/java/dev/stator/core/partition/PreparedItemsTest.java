@@ -370,6 +370,31 @@ class PreparedItemsTest {
                 .isInstanceOf(Written.class);
     }
 
+    @Test
+    void aPartitionThatAClockHasLeftAheadSaysSoUntilTheTimeHasCome() {
+        long hourMillis = 3_600_000;
+        Change change = new Change.Put(item("b", 1));
+        host.wallClockMillis += hourMillis;
+        long aheadMicros = host.wallClockMillis * 1_000;
+        leader.call(put("a", 1));
+        leader.call(prepare(ONE, aheadMicros + 9, "a", new Change.Delete()));
+        leader.call(commit("a"));
+        host.wallClockMillis -= hourMillis;
+
+        assertThat(leader.call(prepare(OTHER, host.wallClockMillis * 1_000, "b", change)))
+                .isInstanceOfSatisfying(
+                        PartitionResponse.Refused.class,
+                        refused ->
+                                assertThat(refused.error().message())
+                                        .containsPattern(
+                                                "group \\d+ has timestamps that are 3600 s ahead"));
+        assertThat(leader.call(put("c", 1))).isInstanceOf(Written.class);
+
+        host.wallClockMillis += hourMillis;
+        assertThat(leader.call(prepare(OTHER, aheadMicros + 99, "b", change)))
+                .isInstanceOf(Written.class);
+    }
+
     /** What the ledger has forgotten must not come any more. */
     @Test
     void aPrepareOfLongAgoIsRefused() {

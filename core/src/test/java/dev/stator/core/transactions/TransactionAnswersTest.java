@@ -34,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever partitions say, a client is told once, and what has ended is under way no more. */
 class TransactionAnswersTest {
+    private static final long NOW_MILLIS = 1_700_000_000_000L;
+    private static final long HOUR_MILLIS = 3_600_000;
     private static final ApiError ERROR = new ApiError.ServiceUnavailable("For a test.");
     private static final Reply REFUSED = served(new PartitionResponse.Refused(ERROR, 0));
     private static final Reply WRITTEN =
@@ -47,6 +49,12 @@ class TransactionAnswersTest {
         private Function<PartitionRequest<?>, Reply> answers = TransactionAnswersTest::fine;
         private final List<RangeReceiver> looks = new ArrayList<>();
         private long nanos;
+        private long wallMillis;
+
+        @Override
+        public long wallMillis() {
+            return wallMillis;
+        }
 
         @Override
         public void call(
@@ -161,6 +169,77 @@ class TransactionAnswersTest {
                                                 prepare.mark().timestampMicros()))
                                 : fine(request);
         assertThat(write()).isEqualTo(canceledByOthers());
+    }
+
+    /** Leaders take timestamps within 10 s of this time that are above that of their item. */
+    private void answerAt(long nowMillis, long itemMillis) {
+        partitions.answers =
+                request -> {
+                    if (request instanceof PartitionRequest.Prepare prepare) {
+                        long micros = prepare.mark().timestampMicros();
+                        if (micros <= itemMillis * 1_000) {
+                            return served(new PartitionResponse.Untimely(itemMillis * 1_000));
+                        } else if (Math.abs(micros / 1_000 - nowMillis) > 10_000) {
+                            return served(new PartitionResponse.Untimely(0));
+                        }
+                    }
+                    return fine(request);
+                };
+    }
+
+    @Test
+    void anItemFromTheFutureHarmsNoOtherTransaction() {
+        partitions.wallMillis = NOW_MILLIS;
+        answerAt(NOW_MILLIS, NOW_MILLIS + HOUR_MILLIS);
+        assertThat(write()).isInstanceOf(WriteOutcome.Failed.class);
+        answerAt(NOW_MILLIS, 1);
+        assertThat(write()).isInstanceOf(WriteOutcome.Committed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {HOUR_MILLIS, -HOUR_MILLIS})
+    void aRouterWhoseClockIsWrongSaysSoAndWorksOnceItIsRight(long offMillis) {
+        answerAt(NOW_MILLIS, 1);
+        partitions.wallMillis = NOW_MILLIS + offMillis;
+        assertThat(write())
+                .isInstanceOfSatisfying(
+                        WriteOutcome.Failed.class,
+                        failed -> assertThat(failed.error().message()).contains("wall clock"));
+        partitions.wallMillis = NOW_MILLIS;
+        assertThat(write()).isInstanceOf(WriteOutcome.Committed.class);
+    }
+
+    @Test
+    void aPartitionThatTakesNoTransactionIsNamedWithItsTable() {
+        partitions.answers =
+                request -> request instanceof PartitionRequest.Prepare ? REFUSED : fine(request);
+        assertThat(write())
+                .isInstanceOfSatisfying(
+                        WriteOutcome.Failed.class,
+                        failed ->
+                                assertThat(failed.error().message())
+                                        .matches("Table '.+': For a test."));
+    }
+
+    @Test
+    void noTokenExpiresByAJumpOfTheClock() {
+        partitions.wallMillis = NOW_MILLIS;
+        TransactionClock clock = transactions.clock();
+        assertThat(clock.tokensUntilMillis()).isEqualTo(NOW_MILLIS - TransactionClock.TOKEN_MILLIS);
+        partitions.wallMillis += HOUR_MILLIS;
+        assertThat(clock.tokensUntilMillis()).isZero();
+        partitions.wallMillis += TransactionClock.TOKEN_MILLIS + 1;
+        partitions.nanos += (TransactionClock.TOKEN_MILLIS + 1) * 1_000_000;
+        assertThat(clock.tokensUntilMillis()).isEqualTo(NOW_MILLIS + HOUR_MILLIS + 1);
+    }
+
+    @Test
+    void aCommittedTransactionThatIsDatedAheadIsCarriedThrough() {
+        answerInLedger(record ->
+                record.state() == State.BEGUN
+                        ? otherwise(record.committed(List.of(), HOUR_MILLIS))
+                        : WRITTEN);
+        assertThat(write()).isInstanceOf(WriteOutcome.Repeated.class);
     }
 
     private static WriteOutcome canceledByOthers() {

@@ -15,6 +15,7 @@ import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;
+import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
 import dev.stator.storage.store.RocksPartitionStore;
@@ -72,7 +73,7 @@ final class EmbeddedCluster implements RunningServer {
                             config.access(),
                             true,
                             transport,
-                            clock);
+                            () -> RouterClocks.of(clock.get()));
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =

@@ -28,6 +28,7 @@ import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.MonotonicClock;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
+import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.transport.Transport;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
@@ -169,7 +170,7 @@ final class NodeProcess implements RunningServer {
                                 sendOfRouter(
                                         FeatureLevel.ofRouter(envelope, levels.inForce()),
                                         transport),
-                        () -> new MonotonicClock()::nanos);
+                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis));
         routers = Optional.of(own);
         News news = new News(levels, transport, nodes, clocks);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);

@@ -108,6 +108,7 @@ final class ProcessMetrics {
         addChangeLogs(all, told);
         addIndexes(all, told);
         ExpiryMetrics.addTo(all, told);
+        TimestampMetrics.addTo(all, told);
         MemberMetrics.addTo(all, told, watch.hearing());
         HealthMetrics.addTo(all, told, watch);
         others.accept(all);

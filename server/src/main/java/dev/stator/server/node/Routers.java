@@ -18,6 +18,7 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
+import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.RouterRunner;
 import dev.stator.server.seed.Seed;
 import dev.stator.server.seed.SeedException;
@@ -35,7 +36,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +58,7 @@ final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private final ClientAccess access;
     private final boolean inOneProcess;
     private final Transport transport;
-    private final Supplier<LongSupplier> clocks;
+    private final Supplier<RouterClocks> clocks;
 
     /** Changes of tables that MemDS nodes of this process have learnt of. */
     private final AtomicLong tableChanges = new AtomicLong();
@@ -69,7 +69,7 @@ final class Routers implements ApiHandler, LocalTransport.RouterSide {
      * @param node whose zone the routers are in
      * @param access tells for which region the cluster stands
      * @param inOneProcess whether all nodes of the cluster are in this process
-     * @param clocks gives one for each router
+     * @param clocks gives those of each router
      */
     Routers(
             NodeId node,
@@ -77,7 +77,7 @@ final class Routers implements ApiHandler, LocalTransport.RouterSide {
             ClientAccess access,
             boolean inOneProcess,
             Transport transport,
-            Supplier<LongSupplier> clocks) {
+            Supplier<RouterClocks> clocks) {
         this.node = node;
         this.cluster = cluster;
         this.access = access;

@@ -145,6 +145,12 @@ public final class WallClocks {
         return offMillis;
     }
 
+    /** Returns the time of this node's clock, or that of the others while this one is wrong. */
+    public long agreedMillis() {
+        long off = offMillis;
+        return wallMillis.getAsLong() - (Math.abs(off) <= OFF_MILLIS_MAX ? 0 : off);
+    }
+
     public boolean isRight() {
         return Math.abs(offMillis) <= OFF_MILLIS_MAX;
     }

@@ -46,6 +46,7 @@ public final class RouterRunner {
 
     private final EventLoop loop;
     private final LongSupplier clock;
+    private final LongSupplier wallMillis;
     private final Router router;
 
     /** Messages for the router; from any thread. */
@@ -65,9 +66,10 @@ public final class RouterRunner {
 
     /** To be made on the event loop or before it runs. */
     public RouterRunner(
-            RouterPlace place, Transport transport, EventLoop loop, LongSupplier clock) {
+            RouterPlace place, Transport transport, EventLoop loop, RouterClocks clocks) {
         this.loop = loop;
-        this.clock = clock;
+        this.clock = clocks.nanos();
+        this.wallMillis = clocks.wallMillis();
         this.router =
                 new Router(
                         place,
@@ -101,7 +103,7 @@ public final class RouterRunner {
 
     private void tick() {
         idle = false;
-        contained(() -> router.tick(clock.getAsLong(), System.currentTimeMillis()));
+        contained(() -> router.tick(clock.getAsLong(), wallMillis.getAsLong()));
         scheduleTick();
     }
 
@@ -176,7 +178,7 @@ public final class RouterRunner {
         execute(() ->
                 contained(() ->
                         router.administer(
-                                request, then, clock.getAsLong(), System.currentTimeMillis())));
+                                request, then, clock.getAsLong(), wallMillis.getAsLong())));
     }
 
     /** Tells whether a MemDS node answers; from any thread. */
@@ -193,6 +195,6 @@ public final class RouterRunner {
     public void run(ApiRequest request, Caller caller, Router.Requester requester) {
         contained(() ->
                 router.start(
-                        requester, request, caller, clock.getAsLong(), System.currentTimeMillis()));
+                        requester, request, caller, clock.getAsLong(), wallMillis.getAsLong()));
     }
 }

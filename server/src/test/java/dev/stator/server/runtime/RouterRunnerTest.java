@@ -64,7 +64,7 @@ class RouterRunnerTest {
                             }
                         },
                         loop,
-                        System::nanoTime);
+                        RouterClocks.of(System::nanoTime));
         loop.execute(() ->
                 router.run(new ListTablesRequest(Optional.empty(), 1), CALLER, new Ignored()));
         assertThat(third.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
@@ -73,7 +73,8 @@ class RouterRunnerTest {
     @Test
     void whatATurnOfTheEventLoopSendsIsSentAtItsEnd() throws Exception {
         List<Envelope> sent = new ArrayList<>();
-        RouterRunner router = new RouterRunner(PLACE, sent::add, loop, System::nanoTime);
+        RouterRunner router =
+                new RouterRunner(PLACE, sent::add, loop, RouterClocks.of(System::nanoTime));
         int sentWithinTheTurn =
                 loop.submit(
                                 () -> {
@@ -92,7 +93,8 @@ class RouterRunnerTest {
 
     @Test
     void whatComesAfterItsEventLoopHasEndedIsDropped() {
-        RouterRunner router = new RouterRunner(PLACE, _ -> {}, loop, System::nanoTime);
+        RouterRunner router =
+                new RouterRunner(PLACE, _ -> {}, loop, RouterClocks.of(System::nanoTime));
         stop();
         Envelope answer = WrongMessages.partitionAnswer(ROUTER);
         router.deliver(answer);

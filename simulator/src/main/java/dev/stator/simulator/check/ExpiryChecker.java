@@ -179,7 +179,8 @@ public final class ExpiryChecker implements CommittedWrites {
 
     private boolean mayHaveExpired(Version version) {
         long latestMillis = clocks.stream().mapToLong(WallClock::latestMillis).max().orElse(0);
-        return isNear(version.seconds()) && version.seconds() < latestMillis / 1_000;
+        return version.seconds() > nowMillis() / 1_000 - AGE_SECONDS_MAX
+                && version.seconds() < latestMillis / 1_000;
     }
 
     /** Whether an item with this time expires within the history. */

@@ -71,6 +71,9 @@ public enum RareEvent {
     CLOCK_BEYOND_THE_BOUND("a clock runs more wrong than leases tolerate"),
     CLOCK_JUMPED("the clock that leases run on jumps"),
     WALL_CLOCK_JUMPED("a wall clock jumps"),
+    WALL_CLOCK_HOURS_AHEAD("a wall clock is hours ahead"),
+    WALL_CLOCK_HOURS_BEHIND("a wall clock is hours behind"),
+    PARTITION_AHEAD("a transaction is refused by a partition whose timestamps are ahead"),
 
     // Replication
     LEADER_HUNTED("a leader is taken away with writes under way, or as soon as it leads"),

@@ -7,6 +7,8 @@ public final class WallClock {
 
     private final Simulation simulation;
     private long skewMillis;
+    private long errorMillis;
+    private boolean wasWrong;
     private long latestBeforeJumpMillis;
 
     public WallClock(Simulation simulation) {
@@ -19,13 +21,27 @@ public final class WallClock {
     }
 
     public long millis() {
-        return trueMillis(simulation) + skewMillis;
+        return trueMillis(simulation) + skewMillis + errorMillis;
     }
 
     /** From now on it is ahead by so much; behind, where that is negative. */
     public void setSkewMillis(long skew) {
         latestBeforeJumpMillis = latestMillis();
         skewMillis = skew;
+    }
+
+    /** From now on it is wrong by so much besides its skew; zero corrects it. */
+    public void setErrorMillis(long error) {
+        if (error != errorMillis) {
+            latestBeforeJumpMillis = latestMillis();
+            errorMillis = error;
+            wasWrong = true;
+        }
+    }
+
+    /** Whether it has ever had an error besides its skew. */
+    public boolean wasWrong() {
+        return wasWrong;
     }
 
     /** The latest time that it has ever shown. */

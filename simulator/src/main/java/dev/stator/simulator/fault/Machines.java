@@ -13,11 +13,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 
 /** What goes wrong with machines: crashes, pauses, clocks, disks. */
 final class Machines {
     private static final long MILLIS = 1_000_000;
     private static final double PPM = 1e6;
+
+    /** Twice as much is less than the day for which streams keep their records. */
+    private static final int JUMP_HOURS_MAX = 11;
 
     private final SimulatedCluster cluster;
     private final Simulation simulation;
@@ -44,6 +48,7 @@ final class Machines {
             node.setConditions(usual);
             node.disarm();
             node.fillDiskUntil(0);
+            node.wallClock().setErrorMillis(0);
             if (clocksToo) {
                 node.clock().setRate(1);
             }
@@ -262,6 +267,23 @@ final class Machines {
             simulation.note("the wall clock of " + node.name() + " is off by " + skew + " ms");
             simulation.happened(RareEvent.WALL_CLOCK_JUMPED);
             node.wallClock().setSkewMillis(skew);
+        }
+    }
+
+    /** All machines at once are what the three nodes of one process see. */
+    void jumpWallClocks() {
+        List<SimulatedNode> struck =
+                random.nextInt(3) == 0 ? List.copyOf(cluster.nodes()) : List.of(anyNode());
+        int hours = (1 + random.nextInt(JUMP_HOURS_MAX)) * (random.nextBoolean() ? 1 : -1);
+        long millis = 200 + random.nextLong(8_000);
+        simulation.happened(
+                hours > 0 ? RareEvent.WALL_CLOCK_HOURS_AHEAD : RareEvent.WALL_CLOCK_HOURS_BEHIND);
+        for (SimulatedNode node : struck) {
+            simulation.note(
+                    "the wall clock of %s is off by %d hours for %d ms"
+                            .formatted(node.name(), hours, millis));
+            node.wallClock().setErrorMillis(TimeUnit.HOURS.toMillis(hours));
+            simulation.after(millis * MILLIS, () -> node.wallClock().setErrorMillis(0));
         }
     }
 

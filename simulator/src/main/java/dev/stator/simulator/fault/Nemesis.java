@@ -168,6 +168,7 @@ public final class Nemesis {
             case CLOCK -> machines.changeClock();
             case SLOW -> machines.slow(swarm.usual().machines());
             case DISK -> machines.failDisk();
+            case JUMP -> machines.jumpWallClocks();
             case FULL -> machines.fillDisks();
             case DAMAGE -> machines.damage();
             case DRIFT -> {

@@ -80,7 +80,7 @@ public record Swarm(
     private static final int SHARD_MILLIS_MORE = 5_000;
 
     /** These are drawn after all else, and each comes in one history of so many. */
-    private static final List<Fault> RARE = List.of(Fault.FULL);
+    private static final List<Fault> RARE = List.of(Fault.FULL, Fault.JUMP);
 
     private static final int RARE_ONE_IN = 6;
 
@@ -160,7 +160,8 @@ public record Swarm(
                 climbing);
     }
 
-    private static Swarm drawUsual(SplittableRandom random, List<Fault> kinds) {
+    /** The same without the rare kinds, which leave less room for those that show a planted bug. */
+    public static Swarm drawUsual(SplittableRandom random, List<Fault> kinds) {
         List<Fault> lots = new ArrayList<>();
         for (Fault kind : kinds) {
             int weight = weight(kind, random);
@@ -291,7 +292,7 @@ public record Swarm(
     private static int weight(Fault kind, SplittableRandom random) {
         int weight = RARE.contains(kind) ? 0 : random.nextInt(WEIGHT_MAX);
         return switch (kind) {
-            case FULL -> 0;
+            case FULL, JUMP -> 0;
             case DAMAGE -> random.nextInt(DAMAGED_ONE_IN) == 0 ? Math.max(1, weight) : 0;
             case DRIFT -> random.nextInt(DRIFTING_ONE_IN) == 0 ? Math.max(1, weight) : 0;
             case CRASH, PARTITION, HUNT, STORM, SIEVE, CORRUPT, PAUSE, CLOCK, SLOW, DISK -> weight;

@@ -143,6 +143,12 @@ final class Connection {
                     happened(RareEvent.TRANSACTION_IN_PROGRESS);
                     end(Tally.End.UNKNOWN, new End.Unknown());
                 }
+                case ApiError.ServiceUnavailable(String message)
+                        when message.contains("s ahead of the clock")
+                                && workload.aWallClockWasAhead() -> {
+                    happened(RareEvent.PARTITION_AHEAD);
+                    end(Tally.End.NOTHING_DONE, new End.NothingDone());
+                }
                 case ApiError.ServiceUnavailable(String message) -> {
                     workload.checkers().progress().requestFailed(kind, calledNanos, message);
                     end(Tally.End.NOTHING_DONE, new End.NothingDone());

@@ -130,7 +130,7 @@ final class TransactionClient {
         private void notNow() {
             if (!mayBeDone) {
                 end(Ending.NOT_DONE, List.of());
-            } else if (token.isPresent() && attempts < ATTEMPTS_MAX) {
+            } else if (token.isPresent() && attempts < ATTEMPTS_MAX && workload.tokensHold()) {
                 workload.cluster().simulation().after(random.nextLong(RETRY_NANOS_MAX), this::send);
             } else {
                 end(Ending.UNKNOWN, List.of());

@@ -12,6 +12,7 @@ import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.LeaseReadChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.WallClock;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Clients that write and read at random, through the API: items under contention, counters, items
@@ -410,5 +412,17 @@ public final class Workload {
     /** Whether consistent reads ask for consistency: unless that mistake is planted. */
     boolean consistencyAsked() {
         return cluster.setup().bug() != PlantedBug.READ_FROM_ANY_REPLICA;
+    }
+
+    /** Whether a wall clock has shown a time that is still far ahead. */
+    boolean aWallClockWasAhead() {
+        long farMillis = WallClock.trueMillis(cluster.simulation()) + TimeUnit.MINUTES.toMillis(1);
+        return cluster.nodes().stream()
+                .anyMatch(node -> node.wallClock().latestMillis() > farMillis);
+    }
+
+    /** Whether tokens are sure to count: a router that starts cannot know of a clock's jump. */
+    boolean tokensHold() {
+        return cluster.nodes().stream().noneMatch(node -> node.wallClock().wasWrong());
     }
 }

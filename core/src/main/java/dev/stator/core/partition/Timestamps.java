@@ -1,0 +1,93 @@
+package dev.stator.core.partition;
+
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.wire.PartitionResponse.Refused;
+import dev.stator.core.wire.PartitionResponse.Served;
+import dev.stator.core.wire.PartitionResponse.Untimely;
+import dev.stator.model.error.ApiError;
+import dev.stator.replication.GroupId;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The timestamps of a partition's items, as its leader gives and checks them. That of an item only
+ * rises, and the latest delete stands for all items that are not there. So a clock that was ahead
+ * leaves them ahead until the time has come. Transactions on such items are refused, since they
+ * would carry the timestamp into other partitions.
+ */
+final class Timestamps {
+    private static final long SKEW_MICROS =
+            TimeUnit.MILLISECONDS.toMicros(Bounds.PREPARE_SKEW_MILLIS);
+
+    private final PartitionHost host;
+    private final GroupId group;
+
+    /** The highest timestamp of a delete that is proposed or known to be applied. */
+    private long maxDeleteMicros;
+
+    /** The highest timestamp that this replica has given or checked. */
+    private long maxSeenMicros;
+
+    Timestamps(PartitionHost host, GroupId group) {
+        this.host = host;
+        this.group = group;
+    }
+
+    private long nowMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis());
+    }
+
+    /** Returns one that is later than the item's, and than that of every item that is no more. */
+    long next(@Nullable StoredItem before) {
+        long next = Math.max(nowMicros(), maxDeleteMicros + 1);
+        if (before != null) {
+            next = Math.max(next, before.timestampMicros() + 1);
+        }
+        maxSeenMicros = Math.max(maxSeenMicros, next);
+        return next;
+    }
+
+    /**
+     * Returns why an item cannot be prepared with this timestamp, or null where it can.
+     *
+     * @param image the item as it would be prepared on
+     */
+    @Nullable Served refusal(long timestampMicros, @Nullable StoredItem image) {
+        long nowMicros = nowMicros();
+        long itemMicros = image == null ? maxDeleteMicros : image.timestampMicros();
+        maxSeenMicros = Math.max(maxSeenMicros, itemMicros);
+        if (itemMicros - nowMicros > SKEW_MICROS) {
+            return ahead(itemMicros - nowMicros);
+        }
+        if (timestampMicros <= itemMicros) {
+            return new Untimely(itemMicros);
+        }
+        return Math.abs(timestampMicros - nowMicros) <= SKEW_MICROS ? null : new Untimely(0);
+    }
+
+    private Refused ahead(long micros) {
+        String message =
+                "The partition of group "
+                        + group.value()
+                        + " has timestamps that are "
+                        + TimeUnit.MICROSECONDS.toSeconds(micros)
+                        + " s ahead of the clock: a wall clock was ahead, or is behind. Its items that have them take no write transactions until then. Nothing was done.";
+        return new Refused(new ApiError.ServiceUnavailable(message), 0);
+    }
+
+    /** Returns how far the known timestamps are ahead, or zero where transactions tolerate it. */
+    long aheadMillis() {
+        long micros = Math.max(maxDeleteMicros, maxSeenMicros) - nowMicros();
+        return micros > SKEW_MICROS ? TimeUnit.MICROSECONDS.toMillis(micros) : 0;
+    }
+
+    /** An item was deleted at this time, by this leader or an earlier one. */
+    void deleted(long timestampMicros) {
+        maxDeleteMicros = Math.max(maxDeleteMicros, timestampMicros);
+    }
+
+    /** Leadership was lost, and with it the deletes that were only proposed. */
+    void abandon(long committedMaxDeleteMicros) {
+        maxDeleteMicros = committedMaxDeleteMicros;
+    }
+}
