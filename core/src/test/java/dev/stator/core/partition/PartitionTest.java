@@ -62,6 +62,17 @@ class PartitionTest {
     // ---- What writes do
 
     @Test
+    void aWriteWhoseClientGivesUpWhileItWaitsIsNotProposed() {
+        int entries = leader.log.size();
+        TestCaller caller = leader.send(update("a", add("v", 5)));
+        host.callersHaveGivenUp = true;
+        host.completeReads();
+
+        assertThat(leader.answer(caller)).isEqualTo(Refusals.TOO_LATE);
+        assertThat(leader.log).hasSize(entries);
+    }
+
+    @Test
     void putsUpdatesAndDeletesGiveImagesAndSizes() {
         assertThat(leader.call(put("a", 1)))
                 .isEqualTo(written(Optional.empty(), Optional.of(item("a", 1))));

@@ -35,6 +35,7 @@ final class ScriptedHost implements PartitionHost {
     boolean servesEventually = true;
     Optional<NodeId> leader = Optional.empty();
     long wallClockMillis = 1_000;
+    boolean callersHaveGivenUp;
     long collectionBytesMax = Long.MAX_VALUE;
 
     /** Whether a read sees the store as it is at the call, or else as it is at its completion. */
@@ -157,6 +158,11 @@ final class ScriptedHost implements PartitionHost {
     public LogEntry remembered(long lsn) {
         assertThat(lsn).as("of an entry in memory").isGreaterThan(forgottenLsn);
         return entries.apply(lsn);
+    }
+
+    @Override
+    public boolean hasGivenUp(Caller caller) {
+        return callersHaveGivenUp;
     }
 
     @Override

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
+import dev.stator.core.transactions.ReadOutcome;
+import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse.Got;
+import dev.stator.core.wire.PartitionResponse.GotVersion;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
@@ -47,5 +50,31 @@ class AnswerMemoryTest {
                 .containsExactly(
                         new Outcome.Served<>(LARGE),
                         new Outcome.Failed<>(Overload.MEMORY.error(), true));
+    }
+
+    @Test
+    void aReadTransactionForWhichThereIsNoMemoryFails() {
+        cluster.tables(entry("orders", 7, 1));
+        cluster.routes(route(700, NODE_B, 5));
+        cluster.replica = (_, _) -> new GotVersion(Optional.of(Item.EMPTY), true, 400_000, 1);
+        List<ReadOutcome> read = new ArrayList<>();
+
+        for (long roomBytes : List.of(400_000L, 399_999L)) {
+            cluster.startOnly(context ->
+                            context.findTable(
+                                    "orders",
+                                    table -> {
+                                        var one =
+                                                new ReadTransaction.Read(
+                                                        table.orElseThrow(), KEY, Optional.empty());
+                                        context.read(new ReadTransaction(List.of(one)), read::add);
+                                    }))
+                            .roomBytes =
+                    roomBytes;
+            cluster.settle();
+        }
+
+        assertThat(read.getFirst()).isInstanceOf(ReadOutcome.Read.class);
+        assertThat(read.getLast()).isEqualTo(new ReadOutcome.Failed(Overload.MEMORY.error()));
     }
 }

@@ -3,6 +3,7 @@ package dev.stator.server.json;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;
+import dev.stator.model.ItemSize;
 import dev.stator.model.Utf8;
 import dev.stator.model.error.Messages;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ final class SetReader {
                 members(
                         "Numeric sets may not contain null",
                         () -> errors.number(in.string()),
-                        _ -> 1);
+                        ItemSize::of);
         if (sent.isEmpty()) {
             errors.add(Messages.EMPTY_NUMBER_SET);
         }
