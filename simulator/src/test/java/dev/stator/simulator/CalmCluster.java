@@ -2,7 +2,7 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.StreamPeriods;
+import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.operations.api.ApiRequest;

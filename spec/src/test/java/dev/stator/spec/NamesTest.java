@@ -32,6 +32,10 @@ class NamesTest {
                     "dev.stator.core.transactions.",
                     "dev.stator.core.metadata.",
                     "dev.stator.core.autoadmin.",
+                    "dev.stator.core.autoadmin.context.",
+                    "dev.stator.core.autoadmin.memds.",
+                    "dev.stator.core.autoadmin.records.",
+                    "dev.stator.core.autoadmin.tables.",
                     "dev.stator.core.wire.");
     private static final List<String> MODULES =
             List.of(

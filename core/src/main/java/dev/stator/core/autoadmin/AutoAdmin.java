@@ -1,5 +1,14 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.autoadmin.context.AdminClock;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.AdminHost;
+import dev.stator.core.autoadmin.context.AdminPeriods;
+import dev.stator.core.autoadmin.context.LeaderChanges;
+import dev.stator.core.autoadmin.reports.Descriptions;
+import dev.stator.core.autoadmin.reports.KnownReports;
+import dev.stator.core.autoadmin.tables.HeldAnswers;
+import dev.stator.core.autoadmin.tables.NamedKeys;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;

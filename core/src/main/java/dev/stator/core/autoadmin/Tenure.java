@@ -1,6 +1,20 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.agenda.Agenda;
+import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
+import dev.stator.core.autoadmin.cleanup.Reconciler;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.LeaderChanges;
+import dev.stator.core.autoadmin.memds.MemDsFeed;
+import dev.stator.core.autoadmin.nodes.NodeAdmin;
+import dev.stator.core.autoadmin.placement.Relocation;
+import dev.stator.core.autoadmin.records.GroupReplica;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.splits.SplitCoordinator;
+import dev.stator.core.autoadmin.streams.StreamAdmin;
+import dev.stator.core.autoadmin.tables.HeldAnswers;
+import dev.stator.core.autoadmin.tables.NamedKeys;
+import dev.stator.core.autoadmin.tables.TableAdmin;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;

@@ -1,6 +1,14 @@
 /**
- * The control plane: table life cycles, placement of replicas, and telling MemDS. It acts beside
- * the leader of the system group only, and keeps everything it decides as items of that group.
+ * The control plane. It acts beside the leader of the system group only, and stores every decision
+ * as items of that group. This package only wires the features and dispatches to them.
+ *
+ * <pre>
+ * features   tables, streams, nodes, cleanup, placement, splits
+ * shared     context
+ * below it   memds, reports, records
+ * </pre>
+ *
+ * A package uses only those that follow it in this list.
  */
 @NullMarked
 package dev.stator.core.autoadmin;

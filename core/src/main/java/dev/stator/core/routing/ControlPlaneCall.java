@@ -34,34 +34,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
     }
 
     private boolean onlyReads() {
-        return switch (request) {
-            case AdminRequest.DescribeTable _,
-                    AdminRequest.DescribePolicy _,
-                    AdminRequest.DescribeStream _,
-                    AdminRequest.DescribeShards _,
-                    AdminRequest.ListStreams _,
-                    AdminRequest.ListStreamTags _,
-                    AdminRequest.DescribeStreamPolicy _,
-                    AdminRequest.ListEvents _,
-                    AdminRequest.ListGroups _,
-                    AdminRequest.ListPartitions _,
-                    AdminRequest.ListNodes _,
-                    AdminRequest.ToEachNode _,
-                    AdminRequest.ListTables _ ->
-                    true;
-            case AdminRequest.ChangePolicy _,
-                    AdminRequest.ChangeStreamPolicy _,
-                    AdminRequest.ChangeStreamTags _,
-                    AdminRequest.CreateTable _,
-                    AdminRequest.DeleteTable _,
-                    AdminRequest.AddNode _,
-                    AdminRequest.DrainNode _,
-                    AdminRequest.NoteEvent _,
-                    AdminRequest.RemoveNode _,
-                    AdminRequest.ReplaceNode _,
-                    AdminRequest.UpdateTable _ ->
-                    false;
-        };
+        return request instanceof AdminRequest.ReadOnly;
     }
 
     void start() {

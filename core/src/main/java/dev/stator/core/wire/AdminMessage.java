@@ -43,7 +43,8 @@ public sealed interface AdminMessage extends Message {
             }
         }
 
-        record DescribeTable(String accountId, String tableName) implements AdminRequest {}
+        record DescribeTable(String accountId, String tableName)
+                implements AdminRequest, ReadOnly {}
 
         record DeleteTable(String accountId, String tableName) implements AdminRequest {}
 
@@ -51,7 +52,8 @@ public sealed interface AdminMessage extends Message {
                 implements AdminRequest {}
 
         /** Asks for the resource-based policy of a table. */
-        record DescribePolicy(String accountId, String tableName) implements AdminRequest {}
+        record DescribePolicy(String accountId, String tableName)
+                implements AdminRequest, ReadOnly {}
 
         /**
          * Changes the resource-based policy of a table.
@@ -72,14 +74,14 @@ public sealed interface AdminMessage extends Message {
          * @param startAfter the names after this one
          */
         record ListTables(String accountId, Optional<String> startAfter, int limit)
-                implements AdminRequest {}
+                implements AdminRequest, ReadOnly {}
 
         /**
          * Asks for groups and their members, in the order of their identities.
          *
          * @param after the groups after this one; zero for the first
          */
-        record ListGroups(long after, int limit) implements AboutNodes {}
+        record ListGroups(long after, int limit) implements AboutNodes, ReadOnly {}
 
         /**
          * Asks for partitions: table by table, its own in the order of their keys and then those of
@@ -87,16 +89,16 @@ public sealed interface AdminMessage extends Message {
          *
          * @param after the group of the last one that is known; zero for the first
          */
-        record ListPartitions(long after) implements AboutNodes {}
+        record ListPartitions(long after) implements AboutNodes, ReadOnly {}
 
         /** Asks what has become of nodes and groups lately. */
-        record ListEvents() implements AboutNodes {}
+        record ListEvents() implements AboutNodes, ReadOnly {}
 
         /** Adds an event that only one node has seen to those of the cluster. */
         record NoteEvent(String text) implements AboutNodes {}
 
         /** A question that each node answers for itself, whether or not its auto-admin leads. */
-        sealed interface ToEachNode extends AboutNodes {}
+        sealed interface ToEachNode extends AboutNodes, ReadOnly {}
 
         /** Asks a node for the numbers of its replicas. */
         record CountReplicas() implements ToEachNode {}
@@ -108,11 +110,14 @@ public sealed interface AdminMessage extends Message {
             }
         }
 
+        /** Marks a request that changes nothing, so a router may retry it whatever its outcome. */
+        interface ReadOnly {}
+
         /** What is asked about the nodes of the cluster. */
         sealed interface AboutNodes extends AdminRequest {}
 
         /** Asks for the nodes of the cluster. */
-        record ListNodes() implements AboutNodes {}
+        record ListNodes() implements AboutNodes, ReadOnly {}
 
         /**
          * Lets a node lose its replicas to others, or no more.
@@ -131,11 +136,12 @@ public sealed interface AdminMessage extends Message {
         record ReplaceNode(String name) implements AboutNodes {}
 
         /** Asks for a stream, also of a table that is no more. */
-        record DescribeStream(String accountId, StreamName stream) implements AdminRequest {}
+        record DescribeStream(String accountId, StreamName stream)
+                implements AdminRequest, ReadOnly {}
 
         /** The same with only those partitions that some shards are of. */
         record DescribeShards(String accountId, StreamName stream, ShardChoice choice)
-                implements AdminRequest {}
+                implements AdminRequest, ReadOnly {}
 
         /** A request about the tags or the resource-based policy of a stream. */
         sealed interface AboutStreamResource extends AdminRequest {
@@ -144,13 +150,14 @@ public sealed interface AdminMessage extends Message {
             StreamName stream();
         }
 
-        record ListStreamTags(String accountId, StreamName stream) implements AboutStreamResource {}
+        record ListStreamTags(String accountId, StreamName stream)
+                implements AboutStreamResource, ReadOnly {}
 
         record ChangeStreamTags(String accountId, StreamName stream, TableChange.Tags change)
                 implements AboutStreamResource {}
 
         record DescribeStreamPolicy(String accountId, StreamName stream)
-                implements AboutStreamResource {}
+                implements AboutStreamResource, ReadOnly {}
 
         /** The members are those of {@link ChangePolicy}. */
         record ChangeStreamPolicy(
@@ -171,7 +178,7 @@ public sealed interface AdminMessage extends Message {
                 Optional<String> tableName,
                 Optional<StreamName> startAfter,
                 int limit)
-                implements AdminRequest {}
+                implements AdminRequest, ReadOnly {}
     }
 
     /** What may be changed about a table; a request changes one kind of thing at a time. */

@@ -7,6 +7,8 @@ import static dev.stator.core.metadata.SampleTables.NODE_C;
 import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;

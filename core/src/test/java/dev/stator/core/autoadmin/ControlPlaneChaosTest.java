@@ -8,6 +8,8 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld.Faults;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.tables.IndexWorkTest;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;

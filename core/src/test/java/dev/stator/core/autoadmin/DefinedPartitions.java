@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What the partitions of a small world know of their tables, as their logs would hold it. */
-final class DefinedPartitions {
+public final class DefinedPartitions {
     record Known(long version, TableDefinition definition, Optional<StreamBounds> stream) {}
 
     private final TreeMap<GroupId, Known> partitions = new TreeMap<>();
 
     /** Where shards of each partition ended, and others went on. */
-    final TreeMap<GroupId, List<Long>> ends = new TreeMap<>();
+    public final TreeMap<GroupId, List<Long>> ends = new TreeMap<>();
 
     private long lsn;
 

@@ -2,6 +2,13 @@ package dev.stator.core.autoadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.autoadmin.context.AdminHost;
+import dev.stator.core.autoadmin.context.AdminPeriods;
+import dev.stator.core.autoadmin.context.StreamPeriods;
+import dev.stator.core.autoadmin.records.GroupReplica;
+import dev.stator.core.autoadmin.records.StreamRecord;
+import dev.stator.core.autoadmin.records.SystemStore;
+import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.routing.RouterLimits;
@@ -64,14 +71,14 @@ import java.util.function.Predicate;
  * never repeated, since connections do not repeat. Checks on the way that no replica of a living
  * table is dropped, and that nothing is hosted or activated too early.
  */
-final class SmallWorld {
-    static final long WALL_MILLIS = 1_700_000_000_000L;
+public final class SmallWorld {
+    public static final long WALL_MILLIS = 1_700_000_000_000L;
     private static final int TICK_MILLIS = 50;
     private static final int REPORT_MILLIS = 100;
     private static final long REPLACE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** What goes wrong, in percent, and how long messages take at most. */
-    record Faults(int lost, int repeated, int unknownOutcomes, int maxDelayMillis) {
+    public record Faults(int lost, int repeated, int unknownOutcomes, int maxDelayMillis) {
         static final Faults NONE = new Faults(0, 0, 0, 2);
         static final Faults MANY = new Faults(10, 10, 15, 300);
     }
@@ -79,12 +86,12 @@ final class SmallWorld {
     private record Event(long atMillis, long number, Runnable action) {}
 
     /** One node. */
-    final class Host {
+    public final class Host {
         final NodeId node;
-        final TreeMap<GroupId, ReplicaDescriptor> held = new TreeMap<>();
-        final TreeSet<GroupId> dropped = new TreeSet<>();
+        public final TreeMap<GroupId, ReplicaDescriptor> held = new TreeMap<>();
+        public final TreeSet<GroupId> dropped = new TreeSet<>();
         AutoAdmin admin;
-        MemDs memDs;
+        public MemDs memDs;
         boolean up = true;
         long toldMillis;
 
@@ -92,9 +99,9 @@ final class SmallWorld {
         long round;
 
         /** What it answers when it is asked. */
-        NodeUsage usage = NodeUsage.NONE;
+        public NodeUsage usage = NodeUsage.NONE;
 
-        Host(NodeId node) {
+        public Host(NodeId node) {
             this.node = node;
             admin = newAdmin();
             memDs = newMemDs();
@@ -148,55 +155,55 @@ final class SmallWorld {
     }
 
     final Random random;
-    final SystemStore store = new SystemStore();
-    final TreeMap<NodeId, Host> hosts = new TreeMap<>();
-    final Map<Long, AdminResponse> answers = new TreeMap<>();
-    final List<Envelope> transmitted = new ArrayList<>();
-    Faults faults = Faults.NONE;
+    public final SystemStore store = new SystemStore();
+    public final TreeMap<NodeId, Host> hosts = new TreeMap<>();
+    public final Map<Long, AdminResponse> answers = new TreeMap<>();
+    public final List<Envelope> transmitted = new ArrayList<>();
+    public Faults faults = Faults.NONE;
 
     /** Tables of which an auto-admin has told that somebody counts on their encryption. */
-    final List<TableDescriptor> namedKeys = new ArrayList<>();
+    public final List<TableDescriptor> namedKeys = new ArrayList<>();
 
     private final StreamPeriods streamPeriods;
-    final DefinedPartitions partitions = new DefinedPartitions();
+    public final DefinedPartitions partitions = new DefinedPartitions();
 
     /** For auto-admins that start from now on. */
-    List<ClusterNode> founders = SampleTables.NODES;
+    public List<ClusterNode> founders = SampleTables.NODES;
 
     /** What all nodes offer, and what an auto-admin last said to be in force. */
-    int offeredLevel = FeatureLevel.HIGHEST;
+    public int offeredLevel = FeatureLevel.HIGHEST;
 
     int shards = 1;
 
-    int levelInForce;
+    public int levelInForce;
 
     /** Whether partitions know their indexes, and whether what was there before is in them. */
-    boolean knowsIndexes = true;
+    public boolean knowsIndexes = true;
 
-    boolean isBackfilled = true;
+    public boolean isBackfilled = true;
 
     /** Whether leaders do what they are asked about members. */
-    boolean changesMembers = true;
+    public boolean changesMembers = true;
 
     /** Messages that never arrive. */
-    Predicate<Envelope> isLost = _ -> false;
+    public Predicate<Envelope> isLost = _ -> false;
 
     /** What every node says of its change log. */
-    long changesKeptUntilMillis;
+    public long changesKeptUntilMillis;
 
     /** Groups whose replicas are there and never answer for their partition. */
-    final TreeSet<GroupId> leaderless = new TreeSet<>();
+    public final TreeSet<GroupId> leaderless = new TreeSet<>();
 
     /** Acts before the message of this number is delivered. */
-    long interruptAt = -1;
+    public long interruptAt = -1;
 
-    Runnable interrupt = () -> {};
+    public Runnable interrupt = () -> {};
 
     /** All that any node was told. */
-    GroupRanges ended = GroupRanges.NONE;
+    public GroupRanges ended = GroupRanges.NONE;
 
     /** Told of each request to drop a replica. */
-    Runnable whenDropping = () -> {};
+    public Runnable whenDropping = () -> {};
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>((a, b) ->
@@ -210,17 +217,17 @@ final class SmallWorld {
     private long eventNumber;
     private long delivered;
     private long lastCall;
-    long nowMillis;
+    public long nowMillis;
 
-    SmallWorld(long seed) {
+    public SmallWorld(long seed) {
         this(seed, StreamPeriods.DEFAULT);
     }
 
-    SmallWorld(long seed, long streamRetentionMillis) {
+    public SmallWorld(long seed, long streamRetentionMillis) {
         this(seed, new StreamPeriods(streamRetentionMillis, StreamPeriods.DEFAULT.shardMillis()));
     }
 
-    SmallWorld(long seed, StreamPeriods streamPeriods) {
+    public SmallWorld(long seed, StreamPeriods streamPeriods) {
         this.streamPeriods = streamPeriods;
         random = new Random(seed);
         for (ClusterNode node : SampleTables.NODES) {
@@ -230,7 +237,7 @@ final class SmallWorld {
     }
 
     /** One node more runs. */
-    void start(NodeId node) {
+    public void start(NodeId node) {
         Host host = new Host(node);
         hosts.put(node, host);
         every(TICK_MILLIS, () -> tick(host));
@@ -252,7 +259,7 @@ final class SmallWorld {
                 });
     }
 
-    void run(int millis) {
+    public void run(int millis) {
         long end = nowMillis + millis;
         while (true) {
             Event next = events.peek();
@@ -270,7 +277,7 @@ final class SmallWorld {
         return TimeUnit.MILLISECONDS.toNanos(nowMillis) - TimeUnit.DAYS.toNanos(1);
     }
 
-    long wallMillis() {
+    public long wallMillis() {
         return WALL_MILLIS + nowMillis;
     }
 
@@ -280,7 +287,7 @@ final class SmallWorld {
         return random.nextInt(100) < percent;
     }
 
-    void transmit(Envelope envelope) {
+    public void transmit(Envelope envelope) {
         transmitted.add(envelope);
         if (chance(faults.lost) || isLost.test(envelope)) {
             return;
@@ -323,11 +330,11 @@ final class SmallWorld {
         }
     }
 
-    long messagesDelivered() {
+    public long messagesDelivered() {
         return delivered;
     }
 
-    Host host(NodeId node) {
+    public Host host(NodeId node) {
         Host host = hosts.get(node);
         if (host == null) {
             throw new AssertionError("no such node: " + node);
@@ -539,7 +546,7 @@ final class SmallWorld {
     // ---- The system group
 
     /** The system group gets another leader; both auto-admins are told in their time. */
-    void lead(NodeId node) {
+    public void lead(NodeId node) {
         systemLeader.ifPresent(before -> tell(host(before), systemRound, false));
         systemLeader = Optional.of(node);
         systemRound++;
@@ -547,7 +554,7 @@ final class SmallWorld {
     }
 
     /** The system group gets another leader, and the auto-admin of the old one is never told. */
-    void deposeSilently(NodeId newLeader) {
+    public void deposeSilently(NodeId newLeader) {
         systemLeader = Optional.of(newLeader);
         systemRound++;
         tell(host(newLeader), systemRound, true);
@@ -572,14 +579,14 @@ final class SmallWorld {
                 });
     }
 
-    Optional<NodeId> systemLeader() {
+    public Optional<NodeId> systemLeader() {
         return systemLeader;
     }
 
     // ---- Crashes
 
     /** The process of the node ends; what it held on disk stays. */
-    void crash(NodeId node) {
+    public void crash(NodeId node) {
         Host host = host(node);
         host.up = false;
         if (systemLeader.equals(Optional.of(node))) {
@@ -587,7 +594,7 @@ final class SmallWorld {
         }
     }
 
-    void restart(NodeId node) {
+    public void restart(NodeId node) {
         Host host = host(node);
         if (!host.up) {
             host.up = true;
@@ -596,7 +603,7 @@ final class SmallWorld {
         }
     }
 
-    List<NodeId> up() {
+    public List<NodeId> up() {
         return hosts.values().stream().filter(host -> host.up).map(host -> host.node).toList();
     }
 
@@ -612,7 +619,7 @@ final class SmallWorld {
     // ---- Clients
 
     /** Whether the MemDS node of this node says that there is no such table. */
-    boolean denies(NodeId node, String accountId, String tableName) {
+    public boolean denies(NodeId node, String accountId, String tableName) {
         Address client = new Address(node, Address.Role.ROUTER, 0);
         long callId = ++lastCall;
         host(node)
@@ -630,7 +637,7 @@ final class SmallWorld {
     }
 
     /** Sends a request to the auto-admin of a node; its answer is found under what is returned. */
-    long ask(NodeId node, AdminRequest request) {
+    public long ask(NodeId node, AdminRequest request) {
         long callId = ++lastCall;
         Address client = new Address(node, Address.Role.ROUTER, 0);
         transmit(new Envelope(client, Address.admin(node), new AdminCall(callId, request)));
@@ -638,14 +645,14 @@ final class SmallWorld {
     }
 
     /** Asks the leader, and goes on when the change is written and not done yet. */
-    long begin(AdminRequest request) {
+    public long begin(AdminRequest request) {
         long callId = ask(systemLeader.orElseThrow(), request);
         run(10);
         return callId;
     }
 
     /** Asks the leader, again until it knows that it leads, and waits for the answer. */
-    AdminResponse ask(AdminRequest request) {
+    public AdminResponse ask(AdminRequest request) {
         AdminResponse answer = answer(ask(systemLeader.orElseThrow(), request));
         for (int i = 0; i < 20 && answer instanceof AdminResponse.NotLeader; i++) {
             run(20);
@@ -655,7 +662,7 @@ final class SmallWorld {
     }
 
     /** Waits for the answer to what was asked under this identifier. */
-    AdminResponse answer(long callId) {
+    public AdminResponse answer(long callId) {
         for (int i = 0; i < 250 && !answers.containsKey(callId); i++) {
             run(20);
         }
@@ -695,7 +702,7 @@ final class SmallWorld {
     }
 
     /** Every table is active and complete, every MemDS node knows it, and nothing else is left. */
-    void checkSettled() {
+    public void checkSettled() {
         checkNoneHasEnded();
         TreeSet<GroupReplica> wanted = new TreeSet<>();
         for (TableRecord record : store.tables()) {

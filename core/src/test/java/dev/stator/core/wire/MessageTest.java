@@ -2,8 +2,8 @@ package dev.stator.core.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.AdminPeriods;
 import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address.Role;
 import dev.stator.replication.NodeId;

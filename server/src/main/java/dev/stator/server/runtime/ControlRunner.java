@@ -1,8 +1,8 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.autoadmin.AdminHost;
-import dev.stator.core.autoadmin.AdminPeriods;
 import dev.stator.core.autoadmin.AutoAdmin;
+import dev.stator.core.autoadmin.context.AdminHost;
+import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;

@@ -1,6 +1,6 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.autoadmin.StreamPeriods;
+import dev.stator.core.autoadmin.context.StreamPeriods;
 import java.util.concurrent.TimeUnit;
 
 /**

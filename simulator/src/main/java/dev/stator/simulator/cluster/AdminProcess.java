@@ -1,9 +1,9 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.autoadmin.AdminHost;
-import dev.stator.core.autoadmin.AdminPeriods;
 import dev.stator.core.autoadmin.AutoAdmin;
-import dev.stator.core.autoadmin.StreamPeriods;
+import dev.stator.core.autoadmin.context.AdminHost;
+import dev.stator.core.autoadmin.context.AdminPeriods;
+import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;

@@ -1,6 +1,6 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.autoadmin.StreamPeriods;
+import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;

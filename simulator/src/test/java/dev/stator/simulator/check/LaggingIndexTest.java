@@ -2,7 +2,7 @@ package dev.stator.simulator.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.StreamPeriods;
+import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.node.ReplicaStatus;

@@ -1,0 +1,268 @@
+package dev.stator.core.autoadmin.context;
+
+import dev.stator.core.agenda.Agenda;
+import dev.stator.core.autoadmin.memds.MemDsFeed;
+import dev.stator.core.autoadmin.records.ClusterRecords;
+import dev.stator.core.autoadmin.records.SystemPartition;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TableRecords;
+import dev.stator.core.autoadmin.records.TaskQueue;
+import dev.stator.core.autoadmin.reports.Descriptions;
+import dev.stator.core.autoadmin.reports.FailureDetector;
+import dev.stator.core.autoadmin.reports.KnownReports;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.core.wire.MetadataMessage.GroupProgress;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.NodeList;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What the features of the control plane share during one tenure: time, sending, the cluster's
+ * records, the reports of nodes, the feed of MemDS and the journal. It knows no feature; a change
+ * of the records reaches them through the {@link Listener}.
+ */
+public final class AdminContext {
+    /** How many names of nodes are remembered, including those of removed nodes. */
+    private static final int NAMES_MAX = 2 * ClusterRecords.NODES_MAX;
+
+    /** How many tasks may wait. Beyond it a client gets a ThrottlingException. */
+    private static final int QUEUED_MAX = 1_000;
+
+    /** The parts of the context that outlast a tenure. */
+    public record Surroundings(
+            Address self,
+            List<ClusterNode> founders,
+            KnownReports<GroupRoute> routes,
+            KnownReports<GroupProgress> progress,
+            Descriptions descriptions,
+            AdminClock clock,
+            AdminPeriods periods,
+            AdminHost host,
+            Consumer<Envelope> send) {}
+
+    /** Is told of the records after each write and after each reload. */
+    public interface Listener {
+        /** Called when a table's record was read or written. */
+        void changed(TableRecord record);
+
+        /** Called when a table's record is gone. */
+        void removed(TableId table);
+
+        /** Called when the list of nodes was read or written. */
+        void nodesChanged(NodeList nodes);
+    }
+
+    private final Surroundings surroundings;
+    private final Agenda agenda;
+    private final Listener listener;
+    private final SystemPartition partition;
+    private final ClusterRecords records;
+    private final FailureDetector failures;
+    private final MemDsFeed feed;
+    private final UsagePoll usage = new UsagePoll(this);
+    private final Journal journal = new Journal(this);
+    private final SequencedMap<NodeId, String> names = new LinkedHashMap<>();
+    private long loadedAtNanos;
+
+    /**
+     * @param term the ballot round in which this node leads the system group
+     */
+    public AdminContext(Surroundings surroundings, long term, Agenda agenda, Listener listener) {
+        this.surroundings = surroundings;
+        this.agenda = agenda;
+        this.listener = listener;
+        Address self = surroundings.self();
+        partition =
+                new SystemPartition(
+                        self,
+                        agenda,
+                        () -> PartitionCall.idInTerm(term, newCallId()),
+                        surroundings.send());
+        records =
+                new ClusterRecords(
+                        term + "." + self.node(), partition, agenda, surroundings.founders());
+        failures = new FailureDetector(agenda);
+        MemDsFeed.Voice voice =
+                new MemDsFeed.Voice(
+                        self, term, this::newCallId, surroundings.send(), records::level);
+        feed =
+                new MemDsFeed(
+                        voice, agenda, failures, surroundings.routes(), surroundings.founders());
+    }
+
+    // ---- Time and messages
+
+    public long nowNanos() {
+        return agenda.nowNanos();
+    }
+
+    public long wallMillis() {
+        return surroundings.clock().wallMillis();
+    }
+
+    /** Runs the action after the current step. */
+    public void next(Runnable action) {
+        agenda.next(action);
+    }
+
+    public void after(long nanos, Runnable action) {
+        agenda.after(nanos, action);
+    }
+
+    public long newCallId() {
+        return surroundings.clock().newCallId();
+    }
+
+    public void send(Address to, Message message) {
+        surroundings.send().accept(new Envelope(surroundings.self(), to, message));
+    }
+
+    // ---- Shared parts
+
+    public AdminHost host() {
+        return surroundings.host();
+    }
+
+    public AdminPeriods periods() {
+        return surroundings.periods();
+    }
+
+    public SystemPartition partition() {
+        return partition;
+    }
+
+    public ClusterRecords records() {
+        return records;
+    }
+
+    public TableRecords tables() {
+        return records.tables();
+    }
+
+    public TaskQueue tasks() {
+        return records.tasks();
+    }
+
+    public MemDsFeed feed() {
+        return feed;
+    }
+
+    public FailureDetector failures() {
+        return failures;
+    }
+
+    public KnownReports<GroupRoute> routes() {
+        return surroundings.routes();
+    }
+
+    public KnownReports<GroupProgress> progress() {
+        return surroundings.progress();
+    }
+
+    public Descriptions descriptions() {
+        return surroundings.descriptions();
+    }
+
+    public UsagePoll usage() {
+        return usage;
+    }
+
+    public Journal journal() {
+        return journal;
+    }
+
+    /** Returns the node's display name, also for recently removed nodes. */
+    public String name(NodeId node) {
+        return names.getOrDefault(node, node.toString());
+    }
+
+    // ---- Requests of clients
+
+    /** Answers from the records once they are loaded and a read has confirmed the leadership. */
+    public void answerAsLeader(Supplier<AdminResponse> answer, Consumer<AdminResponse> reply) {
+        AdminResponse notLeader = new AdminResponse.NotLeader(Optional.empty());
+        records.confirm(
+                () -> reply.accept(records.isLoaded() ? answer.get() : notLeader),
+                () -> reply.accept(notLeader));
+    }
+
+    /**
+     * Queues a client's change, or refuses it if the leadership is in doubt or the queue is full.
+     */
+    public void submit(TaskQueue.Task task, Consumer<AdminResponse> reply) {
+        if (records.isInDoubt()) {
+            reply.accept(new AdminResponse.NotLeader(Optional.empty()));
+        } else if (tasks().queued() >= QUEUED_MAX) {
+            reply.accept(new AdminResponse.Failed(AdminErrors.RATE_EXCEEDED));
+        } else {
+            tasks().submit(task);
+        }
+    }
+
+    // ---- Changes of the records
+
+    /**
+     * Queues a change of a table's record.
+     *
+     * @param change gets the record as it is when the task runs, and returns empty to leave it
+     * @param done runs when the change is committed or has become unnecessary
+     */
+    public void change(
+            TableId table, Function<TableRecord, Optional<TableRecord>> change, Runnable done) {
+        tasks().submit(new ChangeTask(this, table, change, done));
+    }
+
+    /** Tells the features that the current task has written this record. */
+    public void changed(TableRecord record) {
+        listener.changed(record);
+    }
+
+    /** Tells the features that the current task has removed the table's record. */
+    public void removed(TableId table) {
+        listener.removed(table);
+    }
+
+    /** Tells the features that the current task has read or written the list of nodes. */
+    public void nodesChanged() {
+        NodeList nodes = records.nodes();
+        feed.become(nodes.nodes());
+        listener.nodesChanged(nodes);
+        nodes.nodes().forEach(node -> names.putLast(node.node(), node.name()));
+        while (names.size() > NAMES_MAX) {
+            names.pollFirstEntry();
+        }
+    }
+
+    /** Reads all records again for the current task, and tells the features of them. */
+    public void reload(Runnable then) {
+        List<TableId> before = tables().all().stream().map(TableRecord::id).toList();
+        records.load(() -> {
+            loadedAtNanos = nowNanos();
+            nodesChanged();
+            for (TableId table : before) {
+                if (tables().find(table).isEmpty()) {
+                    removed(table);
+                }
+            }
+            List.copyOf(tables().all()).forEach(this::changed);
+            then.run();
+        });
+    }
+
+    public long nanosSinceReload() {
+        return nowNanos() - loadedAtNanos;
+    }
+}

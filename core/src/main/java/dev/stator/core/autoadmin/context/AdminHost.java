@@ -1,0 +1,65 @@
+package dev.stator.core.autoadmin.context;
+
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeUsage;
+import dev.stator.model.table.TableDescriptor;
+import java.util.function.Consumer;
+
+/** The port to the process that runs auto-admin. Its methods must not call auto-admin back. */
+public interface AdminHost {
+    /** The default of {@link #partitionsMax}. */
+    int PARTITIONS_MAX = 8_192;
+
+    /** Called once for each table whose settings name a key for encryption at rest. */
+    void keyNamed(TableDescriptor table);
+
+    /** Returns the highest feature level that every node of the cluster currently offers. */
+    default int offeredLevel() {
+        return FeatureLevel.HIGHEST;
+    }
+
+    /** Called, possibly many times, with the feature level that is in force. It never falls. */
+    default void levelInForce(int level) {}
+
+    /** Called periodically with the list of nodes, which may be slightly out of date. */
+    default void nodesKnown(NodeList nodes) {}
+
+    /** Called with the text of each cluster event, for the process's log. */
+    default void happened(String event) {}
+
+    /** Called when a group that this node leads has a new leader or new members. */
+    default void groupChanged(GroupRoute before, GroupRoute after) {}
+
+    /**
+     * Returns the number of partitions, of a table and its indexes together, at which splits stop.
+     */
+    default int partitionsMax() {
+        return PARTITIONS_MAX;
+    }
+
+    /**
+     * Returns over how many shards (threads) a new table or index is spread evenly. A split's child
+     * stays in the shard of its parent, so a table never spreads further.
+     */
+    default int shardsOfEachTable() {
+        return 1;
+    }
+
+    /**
+     * Answers a question about the replicas of this node.
+     *
+     * @param reply only sends a message, so any thread may call it that may send
+     */
+    default void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
+        reply.accept(FeatureLevel.NO_HEALTH_YET);
+    }
+
+    /** Returns how full and how busy this node is. */
+    default NodeUsage usage() {
+        return NodeUsage.NONE;
+    }
+}

@@ -1,0 +1,57 @@
+package dev.stator.core.autoadmin.context;
+
+import dev.stator.core.autoadmin.records.ResourcePolicy;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What PutResourcePolicy or DeleteResourcePolicy asks of the policy of a table or a stream. The
+ * present policy is null where the resource never had one.
+ *
+ * @param wanted empty to delete the policy
+ * @param expectedRevisionId of the policy that is to be changed, or NO_POLICY
+ */
+public record PolicyChange(Optional<String> wanted, Optional<String> expectedRevisionId) {
+    private static final String NO_POLICY = "NO_POLICY";
+
+    /**
+     * Compares the present revision with the expected one.
+     *
+     * @param resource as messages name it, such as "table orders"
+     * @throws ApiException if they differ
+     */
+    public void check(@Nullable ResourcePolicy present, String resource) {
+        Optional<String> revisionId = ResourcePolicy.presentRevisionId(present);
+        if (expectedRevisionId.isPresent()
+                && !expectedRevisionId.get().equals(revisionId.orElse(NO_POLICY))) {
+            throw new ApiException(
+                    AdminErrors.otherPolicy(resource, expectedRevisionId.get(), revisionId));
+        }
+    }
+
+    /** Returns the policy after the change; empty if the present one is already as requested. */
+    public Optional<ResourcePolicy> appliedTo(@Nullable ResourcePolicy present, long nowMillis) {
+        if (Objects.equals(present == null ? null : present.document(), wanted.orElse(null))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                present == null
+                        ? ResourcePolicy.first(wanted.orElseThrow(), nowMillis)
+                        : present.changedTo(wanted.orElse(null), nowMillis));
+    }
+
+    /**
+     * Returns the answer, which has the revision of the policy that was put or deleted.
+     *
+     * @param changed the result of {@link #appliedTo}
+     */
+    public AdminResponse answer(
+            @Nullable ResourcePolicy present, Optional<ResourcePolicy> changed) {
+        ResourcePolicy told = wanted.isPresent() && changed.isPresent() ? changed.get() : present;
+        return new AdminResponse.Policy(
+                wanted, Optional.ofNullable(told).map(ResourcePolicy::revisionId));
+    }
+}

@@ -1,0 +1,79 @@
+package dev.stator.core.autoadmin.nodes;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.splits.SplitCoordinator;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The nodes of the cluster during one tenure: takes the calls of {@code stator admin} and of
+ * joining nodes, distributes the list of nodes, and raises the feature level.
+ */
+public final class NodeAdmin {
+    private final AdminContext context;
+    private final SplitCoordinator splits;
+    private final NodeListFeed feed;
+
+    public NodeAdmin(AdminContext context, SplitCoordinator splits, List<ClusterNode> founders) {
+        this.context = context;
+        this.splits = splits;
+        this.feed = new NodeListFeed(context, founders);
+    }
+
+    public void request(AdminRequest.AboutNodes request, Consumer<AdminResponse> reply) {
+        switch (request) {
+            case AdminRequest.ListNodes _ ->
+                    context.answerAsLeader(() -> new Occupancy(context).describe(), reply);
+            case AdminRequest.ListGroups list ->
+                    context.answerAsLeader(() -> new GroupReader(context).list(list), reply);
+            case AdminRequest.ListPartitions(long after) ->
+                    context.answerAsLeader(() -> splits.listPartitions(after), reply);
+            case AdminRequest.ListEvents _ ->
+                    context.answerAsLeader(context.journal()::list, reply);
+            case AdminRequest.NoteEvent(String text) ->
+                    context.answerAsLeader(() -> context.journal().noteOfNode(text), reply);
+            case AdminRequest.DrainNode drain ->
+                    context.submit(new DrainTask(context, drain, reply), reply);
+            case AdminRequest.AddNode add ->
+                    context.submit(new AddNodeTask(context, add, reply), reply);
+            case AdminRequest.RemoveNode remove ->
+                    context.submit(new RemoveNodeTask(context, remove, reply), reply);
+            case AdminRequest.ReplaceNode replace ->
+                    context.submit(new ReplaceTask(context, replace, reply), reply);
+            case AdminRequest.ToEachNode own ->
+                    throw new IllegalArgumentException("not for a tenure: " + own);
+        }
+    }
+
+    public void nodesChanged(NodeList nodes) {
+        feed.become(nodes);
+    }
+
+    /** Called when a node reports its replicas. A removed node is told that it was removed. */
+    public void heard(NodeId node) {
+        feed.heard(node);
+    }
+
+    /** Sends the list of nodes to the next node, if that is due. */
+    public void tick() {
+        feed.tick();
+    }
+
+    /** Queues a task that raises the feature level if it can, and tells the host the level. */
+    public void settleLevel() {
+        context.tasks().submit(new LevelTask(context));
+    }
+
+    /** Raises the feature level if all nodes offer a higher one and no other task waits. */
+    public void raiseLevelIfOffered() {
+        if (context.host().offeredLevel() > context.records().level()
+                && context.tasks().queued() == 0) {
+            settleLevel();
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.stator.core.autoadmin.nodes;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.error.ApiError;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Removes a node without replicas from the cluster. A storage node must stay while it has readable
+ * stream records, because its successors have none from before they joined. A node that is away is
+ * removed regardless, since its records cannot be read anyway.
+ */
+final class RemoveNodeTask extends NodesTask {
+    private final RemoveNode request;
+
+    RemoveNodeTask(AdminContext context, RemoveNode request, Consumer<AdminResponse> reply) {
+        super(context, reply);
+        this.request = request;
+    }
+
+    @Override
+    public void start() {
+        NodeList before = records().nodes();
+        List<NodeRole> needed =
+                before.named(request.name()).map(before::rolesOnlyOf).orElse(List.of());
+        Optional<ClusterNode> named = before.named(request.name());
+        if (records().level() < FeatureLevel.NODES_JOIN) {
+            fail(AdminErrors.NODES_STAY);
+        } else if (named.isEmpty()) {
+            fail(AdminErrors.noSuchNode(request.name()));
+        } else if (named.get().roles().hostReplicas() && !isDrained(named.get())) {
+            fail(new ApiError.Validation(notDrained(named.get())));
+        } else if (!needed.isEmpty()) {
+            fail(AdminErrors.onlyOne(request.name(), needed));
+        } else if (!named.get().has(NodeRole.STORAGE)
+                || context().failures().isAway(named.get().node())
+                || !hasStreams()) {
+            remove(before, named.get());
+        } else {
+            context()
+                    .partition()
+                    .call(
+                            named.get().node(),
+                            new PartitionRequest.FindKeptChanges(),
+                            answer -> answered(answer, before, named.get()));
+        }
+    }
+
+    private static String notDrained(ClusterNode node) {
+        return node.leaves()
+                ? "Node '%s' is not drained yet: wait until 'stator admin nodes' shows no replica on it; 'stator admin events' tells what holds them up"
+                        .formatted(node.name())
+                : "Node '%1$s' is not drained: run 'stator admin drain %1$s' first, so that its replicas go to others"
+                        .formatted(node.name());
+    }
+
+    private boolean isDrained(ClusterNode node) {
+        return node.leaves() && new Occupancy(context()).isVacant(node.node());
+    }
+
+    private void remove(NodeList before, ClusterNode node) {
+        write(
+                before,
+                before.without(node),
+                "node '%s' is taken out of the cluster".formatted(node.name()));
+    }
+
+    private boolean hasStreams() {
+        return !tables().dropped().isEmpty()
+                || tables().all().stream().anyMatch(record -> !record.streams().isEmpty());
+    }
+
+    private void answered(PartitionResponse answer, NodeList before, ClusterNode node) {
+        if (!(answer instanceof PartitionResponse.KeptChanges(long untilMillis))) {
+            fail(
+                    new ApiError.Validation(
+                            "Node '%s' does not say whether it has records of streams: try again, or stop it first"
+                                    .formatted(request.name())));
+        } else if (untilMillis > context().wallMillis()) {
+            fail(
+                    new ApiError.Validation(
+                            "Node '%s' has records of streams, which can be read until %s: remove it then, or stop it first to give them up"
+                                    .formatted(
+                                            request.name(),
+                                            Instant.ofEpochMilli(untilMillis)
+                                                    .truncatedTo(ChronoUnit.SECONDS))));
+        } else {
+            remove(before, node);
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.stator.core.autoadmin.placement;
+
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.replication.NodeId;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** How many replicas each node has, or is about to have. */
+final class Load {
+    private final Map<NodeId, Integer> replicas = new HashMap<>();
+
+    void add(NodeId node) {
+        replicas.merge(node, 1, Integer::sum);
+    }
+
+    int of(NodeId node) {
+        return replicas.getOrDefault(node, 0);
+    }
+
+    void move(NodeId from, NodeId to) {
+        replicas.merge(from, -1, Integer::sum);
+        add(to);
+    }
+
+    /**
+     * Orders nodes by their number of replicas, and then by the number in their rack.
+     *
+     * @param all the nodes of the cluster
+     */
+    Comparator<ClusterNode> fewestFirst(List<ClusterNode> all) {
+        return Comparator.<ClusterNode>comparingInt(node -> of(node.node()))
+                .thenComparingInt(node -> ofRack(node, all));
+    }
+
+    /**
+     * Returns the replicas in the node's rack. A node without a rack counts as a rack of its own.
+     */
+    private int ofRack(ClusterNode node, List<ClusterNode> all) {
+        return node.rack().isEmpty()
+                ? of(node.node())
+                : all.stream()
+                        .filter(node::sharesRackWith)
+                        .mapToInt(other -> of(other.node()))
+                        .sum();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.stator.core.autoadmin.records;
+
+import dev.stator.core.wire.AdminMessage.ClusterEvent;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.DecimalNumber;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The recent events of nodes and groups, as one item of the system group holds them.
+ *
+ * @param version rises with every change; zero if there is no item
+ */
+public record EventList(long version, List<ClusterEvent> events) {
+    public static final EventList NONE = new EventList(0, List.of());
+
+    /**
+     * The bound holds about 2,000 events and fits an item. Beyond it the oldest events are removed.
+     */
+    static final int BYTES_MAX = 256 << 10;
+
+    /** The most bytes that an event takes besides its text. */
+    private static final long EVENT_BYTES = 32;
+
+    static final long KEPT_MILLIS = TimeUnit.HOURS.toMillis(24);
+
+    private static final String AT = "At";
+    private static final String TEXT = "Text";
+
+    public EventList {
+        events = List.copyOf(events);
+    }
+
+    /**
+     * Returns the next version, with the added events and without expired ones. An added event may
+     * be present already, because a write with an unknown outcome counts as a conflict once another
+     * auto-admin has written over it.
+     */
+    public EventList adding(List<ClusterEvent> added, long nowMillis) {
+        List<ClusterEvent> all = new ArrayList<>(events);
+        added.stream().filter(event -> !events.contains(event)).forEach(all::add);
+        all.sort(Comparator.comparingLong(ClusterEvent::atMillis));
+        all.removeIf(event -> nowMillis - event.atMillis() >= KEPT_MILLIS);
+        long bytes = all.stream().mapToLong(EventList::sizeBytes).sum();
+        int first = 0;
+        while (bytes > BYTES_MAX) {
+            bytes -= sizeBytes(all.get(first++));
+        }
+        return new EventList(version + 1, all.subList(first, all.size()));
+    }
+
+    private static long sizeBytes(ClusterEvent event) {
+        return EVENT_BYTES + event.text().getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    AttributeValue encode() {
+        List<AttributeValue> encoded = new ArrayList<>();
+        for (ClusterEvent event : events) {
+            AttributesBuilder entry = new AttributesBuilder();
+            entry.put(AT, new AttributeValue.N(DecimalNumber.of(event.atMillis())));
+            entry.put(TEXT, new AttributeValue.S(event.text()));
+            encoded.add(entry.toMap());
+        }
+        return new AttributeValue.L(encoded);
+    }
+
+    static List<ClusterEvent> decode(List<AttributeValue> encoded) {
+        List<ClusterEvent> events = new ArrayList<>();
+        for (AttributeValue element : encoded) {
+            if (!(element instanceof AttributeValue.M(var entries))) {
+                throw new MalformedEncodingException("not an event of the cluster");
+            }
+            Item entry = new Item(entries);
+            events.add(
+                    new ClusterEvent(
+                            SystemItems.number(entry, AT), SystemItems.string(entry, TEXT)));
+        }
+        return events;
+    }
+}

@@ -1,0 +1,84 @@
+package dev.stator.core.autoadmin.reports;
+
+import dev.stator.core.agenda.Agenda;
+import dev.stator.core.metadata.MemDs;
+import dev.stator.replication.NodeId;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Decides which nodes are away. The pushes of {@code MemDsFeed} are its heartbeats: every node gets
+ * them, also one without MemDS. A node is away if its process is known to have stopped, or if it
+ * has not answered for {@link #SILENCE_NANOS}.
+ */
+public final class FailureDetector {
+    /**
+     * After so long a silence, a MemDS node has stopped denying that unknown tables exist, so no
+     * change has to wait for it. The extra quarter covers the largest clock drift that {@code
+     * Timing} allows.
+     */
+    private static final long SILENCE_NANOS = MemDs.DENIAL_NANOS * 5 / 4;
+
+    private static final class Contact {
+        private long answeredAtNanos;
+        private boolean hasAnswered;
+        private boolean stopped;
+
+        Contact(long nowNanos) {
+            // The node may have answered the previous auto-admin until a moment ago.
+            answeredAtNanos = nowNanos;
+        }
+    }
+
+    private final Agenda agenda;
+    private final NavigableMap<NodeId, Contact> contacts = new TreeMap<>();
+
+    public FailureDetector(Agenda agenda) {
+        this.agenda = agenda;
+    }
+
+    /** Watches exactly these nodes from now on. */
+    public void watch(Set<NodeId> nodes) {
+        nodes.forEach(node -> contacts.computeIfAbsent(node, _ -> new Contact(agenda.nowNanos())));
+        contacts.keySet().retainAll(nodes);
+    }
+
+    /** Records that the node has answered a heartbeat. */
+    public void answered(NodeId node) {
+        Contact contact = contacts.get(node);
+        if (contact != null) {
+            contact.stopped = false;
+            contact.hasAnswered = true;
+            contact.answeredAtNanos = agenda.nowNanos();
+        }
+    }
+
+    /**
+     * Records that the node's process does not run. The node is away until it answers again.
+     *
+     * @return whether that was not known yet
+     */
+    public boolean stopped(NodeId node) {
+        Contact contact = contacts.get(node);
+        if (contact == null || contact.stopped) {
+            return false;
+        }
+        contact.stopped = true;
+        return true;
+    }
+
+    /** Returns whether the node is away; false for a node that is not in the cluster. */
+    public boolean isAway(NodeId node) {
+        Contact contact = contacts.get(node);
+        return contact != null
+                && (contact.stopped
+                        || agenda.nowNanos() - contact.answeredAtNanos >= SILENCE_NANOS);
+    }
+
+    /** Returns whether the node has answered after the given time. */
+    public boolean hasAnsweredAfter(NodeId node, long nanos) {
+        Contact contact = contacts.get(node);
+        return contact != null && contact.hasAnswered && contact.answeredAtNanos - nanos > 0;
+    }
+}

@@ -1,0 +1,83 @@
+package dev.stator.core.autoadmin.splits;
+
+import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** The recent reports of replicas on the heat and size of their partitions. */
+public final class Findings {
+    /** How long a finding counts. A replica with requests reports more often than this. */
+    static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(25);
+
+    private record Told(Finding finding, long atNanos) {}
+
+    /** The findings by replica, because each replica counts only the requests that it serves. */
+    private final SortedMap<GroupId, SortedMap<NodeId, Told>> heat = new TreeMap<>();
+
+    private final SortedMap<GroupId, Finding> wanted = new TreeMap<>();
+
+    void take(NodeId node, Finding finding, long nowNanos) {
+        if (finding.key().isPresent()) {
+            wanted.put(finding.group(), finding);
+        }
+        if (finding.verdict() != Verdict.SPLIT_FOR_SIZE) {
+            heat.computeIfAbsent(finding.group(), _ -> new TreeMap<>())
+                    .put(node, new Told(finding, nowNanos));
+        }
+    }
+
+    /**
+     * Returns the splits requested since the last call, the hottest first, and expires old
+     * findings.
+     */
+    List<Finding> takeWanted(long nowNanos) {
+        heat.values()
+                .forEach(told ->
+                        told.values().removeIf(each -> nowNanos - each.atNanos() >= FRESH_NANOS));
+        heat.values().removeIf(Map::isEmpty);
+        List<Finding> taken =
+                wanted.values().stream()
+                        .sorted(Comparator.comparingLong(Finding::load).reversed())
+                        .toList();
+        wanted.clear();
+        return taken;
+    }
+
+    /** Returns the groups that have had requests recently. */
+    public Set<GroupId> groups() {
+        return heat.keySet();
+    }
+
+    /** Returns the requests of all replicas of a group, with the verdict of the busiest replica. */
+    public Finding of(GroupId group) {
+        List<Finding> all =
+                heat.getOrDefault(group, Collections.emptySortedMap()).values().stream()
+                        .map(Told::finding)
+                        .toList();
+        return new Finding(
+                group,
+                all.stream().mapToLong(Finding::readsPerSecond).sum(),
+                all.stream().mapToLong(Finding::writesPerSecond).max().orElse(0), // Leader only.
+                all.stream()
+                        .max(Comparator.comparingLong(Finding::load))
+                        .map(Finding::verdict)
+                        .orElse(Verdict.CALM),
+                Optional.empty());
+    }
+
+    /** Forgets the findings of a group that was split, since they describe its former range. */
+    void forget(GroupId group) {
+        heat.remove(group);
+        wanted.remove(group);
+    }
+}

@@ -1,0 +1,51 @@
+package dev.stator.core.autoadmin.streams;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.IndexMessage.TableDefined;
+import java.util.function.Consumer;
+
+/** The streams of all tables during one tenure: takes requests about them, and ages them. */
+public final class StreamAdmin {
+    private final AdminContext context;
+    private final StreamRetention retention;
+    private final StreamShardRollover rollover;
+    private final StreamReader reader;
+
+    public StreamAdmin(AdminContext context) {
+        this.context = context;
+        this.retention = new StreamRetention(context);
+        this.rollover = new StreamShardRollover(context);
+        this.reader = new StreamReader(context, retention);
+    }
+
+    public void describe(AdminRequest.DescribeStream request, Consumer<AdminResponse> reply) {
+        reader.describe(request, reply);
+    }
+
+    public void describe(AdminRequest.DescribeShards request, Consumer<AdminResponse> reply) {
+        reader.describe(request, reply);
+    }
+
+    public void list(AdminRequest.ListStreams request, Consumer<AdminResponse> reply) {
+        reader.list(request, reply);
+    }
+
+    public void request(AdminRequest.AboutStreamResource request, Consumer<AdminResponse> reply) {
+        context.submit(new StreamResourceTask(context, reader, request, reply), reply);
+    }
+
+    /** Takes a partition's answer, which names its latest stream shard. */
+    public void defined(TableDefined answer) {
+        if (context.tables().tableOf(answer.group()).isPresent()) {
+            rollover.defined(answer);
+        }
+    }
+
+    /** Called with every tick, once the records are loaded. */
+    public void advance() {
+        retention.enforce();
+        rollover.advance();
+    }
+}

@@ -1,0 +1,185 @@
+package dev.stator.core.autoadmin.streams;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.StreamRecord;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.IndexMessage.EndShard;
+import dev.stator.core.wire.IndexMessage.TableDefined;
+import dev.stator.core.wire.ShardLine;
+import dev.stator.core.wire.StreamBounds;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableStatus;
+import dev.stator.replication.GroupId;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes stream shards when they are old, so that new shards succeed them.
+ *
+ * <pre>
+ * OPEN ──old──► ASKED: the partition's leader is asked to write the end into its log
+ *                 │ the leader reports where the next shard begins
+ *                 ▼
+ *               TOLD: the next shard is written to the table's record
+ * </pre>
+ *
+ * The log decides where a shard ends, so no reader can have passed the end. The record tells
+ * readers which shard follows. A reader that reaches the end before the record has it sees an open
+ * shard. A partition is only asked to end the shard that the record has as its last, so it is at
+ * most one shard ahead of the record, even if messages are lost.
+ */
+final class StreamShardRollover {
+    private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How many partitions are asked at a time; the others follow later. */
+    static final int ASKED_MAX = 100;
+
+    /** A partition with so many shards of one stream closes none until its first is forgotten. */
+    static final int SHARDS_MAX = 100;
+
+    private static final long LOOK_EVERY_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
+
+    /**
+     * Shards are examined so often per lifetime, so a short lifetime is exceeded by a tenth at
+     * most.
+     */
+    private static final int LOOKS_PER_SHARD = 10;
+
+    private final AdminContext context;
+    private final long shardMillis;
+    private final NavigableMap<GroupId, Ending> endings = new TreeMap<>();
+
+    /** Whether a record is being changed. */
+    private boolean noting;
+
+    private long lookAtNanos;
+    private long askAtNanos;
+
+    /** A shard that is to end. */
+    private static final class Ending {
+        private final TableId table;
+        private final StreamBounds shard;
+
+        /** The shard that succeeds it; null until the partition has reported it. */
+        private @Nullable StreamBounds next;
+
+        Ending(TableId table, StreamBounds shard) {
+            this.table = table;
+            this.shard = shard;
+        }
+    }
+
+    StreamShardRollover(AdminContext context) {
+        this.context = context;
+        this.shardMillis = context.periods().streams().shardMillis();
+        this.lookAtNanos = context.nowNanos();
+        this.askAtNanos = context.nowNanos();
+    }
+
+    /** Called with every tick, once the records are loaded. */
+    void advance() {
+        long now = context.nowNanos();
+        if (lookAtNanos - now <= 0 && context.records().level() >= FeatureLevel.NODES_JOIN) {
+            long everyMillis = Math.min(LOOK_EVERY_MILLIS_MAX, shardMillis / LOOKS_PER_SHARD);
+            lookAtNanos = now + TimeUnit.MILLISECONDS.toNanos(everyMillis);
+            endings.values().removeIf(ending -> ending.next == null);
+            context.tables().all().forEach(this::findOld);
+        }
+        if (askAtNanos - now <= 0 && !endings.isEmpty()) {
+            askAtNanos = now + ASK_AGAIN_NANOS;
+            endings.forEach(this::ask);
+        }
+    }
+
+    private void findOld(TableRecord record) {
+        StreamRecord stream = record.latestStream();
+        if (stream == null
+                || !stream.settings().enabled()
+                || record.status() == TableStatus.DELETING) {
+            return;
+        }
+        for (int i = 0; i < stream.bounds().size() && endings.size() < ASKED_MAX; i++) {
+            ShardLine line = stream.bounds().get(i);
+            boolean isOld = context.wallMillis() - line.last().atMillis() >= shardMillis;
+            if (isOld && line.openings().size() < SHARDS_MAX) {
+                GroupId group = new GroupId(record.table().partitions().get(i).groupId());
+                StreamBounds shard =
+                        new StreamBounds(stream.label(), line.last().sinceLsn(), StreamBounds.OPEN);
+                endings.putIfAbsent(group, new Ending(record.id(), shard));
+            }
+        }
+    }
+
+    private void ask(GroupId group, Ending ending) {
+        if (ending.next != null) {
+            return;
+        }
+        context.routes()
+                .find(group)
+                .ifPresent(route ->
+                        context.send(
+                                Address.storage(route.leader()),
+                                new EndShard(
+                                        context.newCallId(),
+                                        group,
+                                        ending.shard.label(),
+                                        ending.shard.sinceLsn())));
+    }
+
+    /** Takes a partition's report of its last stream shard. */
+    void defined(TableDefined answer) {
+        Ending ending = endings.get(answer.group());
+        if (ending == null) {
+            return;
+        }
+        answer.stream()
+                .filter(last -> last.label().equals(ending.shard.label()))
+                .filter(last -> last.sinceLsn() > ending.shard.sinceLsn())
+                .ifPresent(last -> {
+                    ending.next = last;
+                    note();
+                });
+    }
+
+    /** Writes the reported shards to the records of their tables, one table after the other. */
+    private void note() {
+        Optional<TableId> next =
+                endings.values().stream()
+                        .filter(ending -> ending.next != null)
+                        .map(ending -> ending.table)
+                        .findFirst();
+        if (noting || next.isEmpty()) {
+            return;
+        }
+        noting = true;
+        NavigableMap<GroupId, StreamBounds> noted = toldOf(next.get());
+        context.change(
+                next.get(),
+                record -> {
+                    noted.putAll(
+                            toldOf(record.id())); // More may have arrived while the task waited.
+                    return record.withShards(noted, context.wallMillis());
+                },
+                () -> {
+                    noting = false;
+                    noted.keySet().forEach(endings::remove);
+                    note();
+                });
+    }
+
+    private NavigableMap<GroupId, StreamBounds> toldOf(TableId table) {
+        NavigableMap<GroupId, StreamBounds> told = new TreeMap<>();
+        endings.forEach((group, ending) -> {
+            StreamBounds next = ending.next;
+            if (next != null && ending.table.equals(table)) {
+                told.put(group, next);
+            }
+        });
+        return told;
+    }
+}

@@ -1,0 +1,96 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.ResourcePolicy;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableIdentity;
+import dev.stator.model.table.TableStatus;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Creates a table (API reference, CreateTable). It allocates identifiers for the table and its
+ * groups, and then writes the table's record with the first members of every group. The identifiers
+ * of a failed creation are never used again.
+ */
+final class CreateTask extends TableTask {
+    private final TableDescriptor wanted;
+    private final Optional<String> policy;
+
+    CreateTask(
+            AdminContext context,
+            TableWorks works,
+            CreateTable request,
+            Consumer<AdminResponse> reply) {
+        super(context, works, reply);
+        this.wanted = request.table();
+        this.policy = request.policy();
+    }
+
+    @Override
+    public void start() {
+        Optional<ApiError> refusal = refusal();
+        if (refusal.isPresent()) {
+            fail(refusal.get());
+            return;
+        }
+        TableLayout places = new TableLayout(context());
+        TableDescriptor placed = placed(places);
+        records().allocate(places.left(), commit -> counted(commit, placed));
+    }
+
+    private Optional<ApiError> refusal() {
+        Optional<TableRecord> existing = tables().find(wanted.accountId(), wanted.name());
+        if (existing.isPresent()) {
+            return Optional.of(
+                    existing.get().status() == TableStatus.CREATING
+                            ? AdminErrors.beingCreated(wanted.name())
+                            : AdminErrors.exists(wanted.name()));
+        }
+        if (wanted.settings().stream() != null && records().level() < FeatureLevel.STREAMS) {
+            return Optional.of(FeatureLevel.NO_STREAMS_YET);
+        }
+        if (tables().tablesOf(wanted.accountId()).size() >= AdminErrors.MAX_TABLES_PER_ACCOUNT) {
+            return Optional.of(AdminErrors.TOO_MANY_TABLES);
+        }
+        return mayChangeOneMore() ? Optional.empty() : Optional.of(AdminErrors.TOO_MANY_CHANGING);
+    }
+
+    private void counted(Commit commit, TableDescriptor placed) {
+        if (commit != Commit.DONE) {
+            notCommitted(commit);
+            return;
+        }
+        if (!beginWriting()) {
+            return;
+        }
+        TableRecord record =
+                TableRecord.created(
+                        placed,
+                        policy.map(document ->
+                                        ResourcePolicy.first(document, context().wallMillis()))
+                                .orElse(null));
+        tables().create(record, created -> committed(created, record));
+    }
+
+    private TableDescriptor placed(TableLayout places) {
+        TableIdentity identity =
+                new TableIdentity(
+                        wanted.accountId(),
+                        wanted.name(),
+                        places.newTableId(),
+                        context().wallMillis());
+        TableDescriptor table =
+                wanted.withIdentity(identity)
+                        .withStatus(TableStatus.CREATING)
+                        .withPartitions(places.partitions(wanted.settings().billing()));
+        return places.withIndexes(table);
+    }
+}

@@ -1,0 +1,68 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableStatus;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Marks a table as DELETING unless another change is in progress (API reference, DeleteTable). */
+final class DeleteTask extends TableTask {
+    private final DeleteTable request;
+
+    DeleteTask(
+            AdminContext context,
+            TableWorks works,
+            DeleteTable request,
+            Consumer<AdminResponse> reply) {
+        super(context, works, reply);
+        this.request = request;
+    }
+
+    @Override
+    public void start() {
+        Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
+        if (found.isEmpty()) {
+            fail(AdminErrors.notFound(request.tableName()));
+            return;
+        }
+        TableRecord before = found.get();
+        Optional<ApiError> refusal = refusal(before);
+        if (refusal.isPresent()) {
+            fail(refusal.get());
+            return;
+        }
+        TableRecord after =
+                before.changed(before.table().withStatus(TableStatus.DELETING)).withStreamEnded();
+        if (beginWriting()) {
+            tables().replace(before, after, commit -> committed(commit, after));
+        }
+    }
+
+    private Optional<ApiError> refusal(TableRecord record) {
+        if (record.status() == TableStatus.DELETING) {
+            return Optional.of(AdminErrors.beingDeleted(request.tableName()));
+        }
+        if (record.table().settings().deletionProtection()) {
+            return Optional.of(AdminErrors.PROTECTED);
+        }
+        if (record.status() == TableStatus.CREATING) {
+            return Optional.of(AdminErrors.beingCreated(request.tableName()));
+        }
+        for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
+            if (!index.state().equals(SecondaryIndex.State.ACTIVE)) {
+                return Optional.of(AdminErrors.INDEXES_CHANGING);
+            }
+        }
+        boolean changesKey = record.table().settings().storage().encryption().change() != null;
+        if (record.status() == TableStatus.UPDATING || changesKey) {
+            return Optional.of(AdminErrors.beingUpdated(request.tableName()));
+        }
+        return mayChangeOneMore() ? Optional.empty() : Optional.of(AdminErrors.TOO_MANY_CHANGING);
+    }
+}

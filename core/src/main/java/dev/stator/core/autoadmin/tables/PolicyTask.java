@@ -1,0 +1,53 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.autoadmin.context.ClientTask;
+import dev.stator.core.autoadmin.context.PolicyChange;
+import dev.stator.core.autoadmin.records.ResourcePolicy;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.AdminMessage.AdminRequest.ChangePolicy;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Changes or deletes the resource-based policy of a table (API reference, PutResourcePolicy,
+ * DeleteResourcePolicy). The change is in effect once it is committed, even during other changes.
+ */
+final class PolicyTask extends ClientTask {
+    private final ChangePolicy request;
+
+    PolicyTask(AdminContext context, ChangePolicy request, Consumer<AdminResponse> reply) {
+        super(context, reply);
+        this.request = request;
+    }
+
+    @Override
+    public void start() {
+        Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
+        if (found.isEmpty()) {
+            fail(AdminErrors.notFound(request.tableName()));
+            return;
+        }
+        TableRecord before = found.get();
+        PolicyChange change = new PolicyChange(request.policy(), request.expectedRevisionId());
+        try {
+            change.check(before.policy(), "table " + request.tableName());
+            AdminErrors.checkEstablished(before);
+        } catch (ApiException e) {
+            fail(e.error());
+            return;
+        }
+        Optional<ResourcePolicy> changed =
+                change.appliedTo(before.policy(), context().wallMillis());
+        AdminResponse answer = change.answer(before.policy(), changed);
+        if (changed.isEmpty()) {
+            endUnchanged(answer);
+        } else if (beginWriting()) {
+            TableRecord after = before.withPolicy(changed.get());
+            tables().replace(before, after, commit -> committed(commit, after, answer));
+        }
+    }
+}

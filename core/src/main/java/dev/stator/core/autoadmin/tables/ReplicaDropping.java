@@ -1,0 +1,77 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.GroupReplica;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Message.DropReplica;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks nodes to drop replicas until they confirm it. A node that is away throughout reports its
+ * replicas when it returns, and they are then dropped as orphans.
+ */
+final class ReplicaDropping {
+    static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** How long the work waits for a node that does not answer. */
+    static final long WAIT_FOR_ALL_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final AdminContext context;
+    private final SortedSet<GroupReplica> remaining;
+    private final SortedMap<GroupId, Integer> sizes = new TreeMap<>();
+    private final SortedMap<GroupId, Integer> left = new TreeMap<>();
+
+    /** How many groups still have a quorum of replicas. */
+    private int quorums;
+
+    private final long beganNanos;
+    private long askAtNanos;
+
+    ReplicaDropping(AdminContext context, Collection<GroupReplica> replicas) {
+        this.context = context;
+        this.beganNanos = context.nowNanos();
+        this.askAtNanos = beganNanos;
+        this.remaining = new TreeSet<>(replicas);
+        for (GroupReplica replica : remaining) {
+            Invariants.check(
+                    !replica.group().equals(GroupId.SYSTEM), "the system group is dropped");
+            sizes.merge(replica.group(), 1, Integer::sum);
+        }
+        left.putAll(sizes);
+        quorums = sizes.size();
+    }
+
+    void dropped(GroupReplica replica) {
+        if (remaining.remove(replica)) {
+            int half = sizes.getOrDefault(replica.group(), 0) / 2;
+            quorums -= left.merge(replica.group(), -1, Integer::sum) == half ? 1 : 0;
+        }
+    }
+
+    void ask() {
+        if (askAtNanos - context.nowNanos() > 0) {
+            return;
+        }
+        askAtNanos = context.nowNanos() + ASK_AGAIN_NANOS;
+        for (GroupReplica replica : remaining) {
+            context.send(
+                    Address.storage(replica.node()),
+                    new DropReplica(context.newCallId(), replica.group()));
+        }
+    }
+
+    /** Returns whether no group has a quorum left, and the remaining nodes are away or late. */
+    boolean isEnough() {
+        return quorums == 0
+                && (beganNanos + WAIT_FOR_ALL_NANOS - context.nowNanos() <= 0
+                        || remaining.stream()
+                                .allMatch(replica -> context.failures().isAway(replica.node())));
+    }
+}

@@ -1,0 +1,93 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.GroupReplica;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.IndexMessage.TableDefined;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import java.util.function.Consumer;
+
+/**
+ * The life cycle of tables during one tenure: takes requests about them and the answers of nodes.
+ */
+public final class TableAdmin {
+    private final AdminContext context;
+    private final TableWorks works;
+    private final NamedKeys namedKeys;
+    private final TableReader reader;
+
+    public TableAdmin(AdminContext context, HeldAnswers answers, NamedKeys namedKeys) {
+        this.context = context;
+        this.works = new TableWorks(context, answers);
+        this.namedKeys = namedKeys;
+        this.reader =
+                new TableReader(context.partition(), context.records(), context.descriptions());
+    }
+
+    public void describe(AdminRequest.DescribeTable request, Consumer<AdminResponse> reply) {
+        reader.describe(request, reply);
+    }
+
+    public void describe(AdminRequest.DescribePolicy request, Consumer<AdminResponse> reply) {
+        reader.describe(request, reply);
+    }
+
+    public void list(AdminRequest.ListTables request, Consumer<AdminResponse> reply) {
+        reader.list(request, reply);
+    }
+
+    public void create(AdminRequest.CreateTable request, Consumer<AdminResponse> reply) {
+        context.submit(new CreateTask(context, works, request, reply), reply);
+    }
+
+    public void update(AdminRequest.UpdateTable request, Consumer<AdminResponse> reply) {
+        context.submit(new UpdateTask(context, works, request, reply), reply);
+    }
+
+    public void delete(AdminRequest.DeleteTable request, Consumer<AdminResponse> reply) {
+        context.submit(new DeleteTask(context, works, request, reply), reply);
+    }
+
+    public void change(AdminRequest.ChangePolicy request, Consumer<AdminResponse> reply) {
+        context.submit(new PolicyTask(context, request, reply), reply);
+    }
+
+    public void changed(TableRecord record) {
+        namedKeys.note(record.table());
+        works.changed(record);
+    }
+
+    public void removed(TableId table) {
+        namedKeys.forget(table);
+        works.removed(table);
+    }
+
+    public void hosted(GroupReplica replica) {
+        works.tell(replica.group(), work -> work.hosted(replica));
+    }
+
+    public void dropped(GroupReplica replica) {
+        works.tell(replica.group(), work -> work.dropped(replica));
+    }
+
+    public void defined(TableDefined answer) {
+        works.tell(answer.group(), work -> work.defined(answer));
+    }
+
+    /** Advances the table of a group whose leader has reported. */
+    public void led(GroupId group) {
+        works.tell(group, _ -> {});
+    }
+
+    /** Advances the work of every table. */
+    public void advance() {
+        works.advanceAll();
+    }
+
+    public boolean isQuiet() {
+        return works.isEmpty();
+    }
+}

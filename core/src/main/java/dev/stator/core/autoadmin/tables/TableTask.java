@@ -1,0 +1,36 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.ClientTask;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.table.TableId;
+import java.util.function.Consumer;
+
+/** A client's change of a table whose answer waits until the table's works have completed it. */
+abstract class TableTask extends ClientTask {
+    private final TableWorks works;
+
+    TableTask(AdminContext context, TableWorks works, Consumer<AdminResponse> reply) {
+        super(context, reply);
+        this.works = works;
+    }
+
+    /** Returns whether the quota allows one more table to be created, updated or deleted. */
+    final boolean mayChangeOneMore() {
+        return works.mayChangeOneMore();
+    }
+
+    /** Returns false for a change that is in effect as soon as it is committed. */
+    boolean takesEffectLater() {
+        return true;
+    }
+
+    @Override
+    protected final void answerWhenInEffect(TableId table, Runnable answer) {
+        if (takesEffectLater()) {
+            works.answerWhenDone(table, arrivedNanos(), answer);
+        } else {
+            answer.run();
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.operations.tables.TableChanges;
+import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Changes a table (API reference, UpdateTable). Tags and protection take effect at once. */
+final class UpdateTask extends TableTask {
+    private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    private final UpdateTable request;
+
+    UpdateTask(
+            AdminContext context,
+            TableWorks works,
+            UpdateTable request,
+            Consumer<AdminResponse> reply) {
+        super(context, works, reply);
+        this.request = request;
+    }
+
+    @Override
+    public void start() {
+        Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
+        if (found.isEmpty()) {
+            fail(AdminErrors.notFound(request.tableName()));
+            return;
+        }
+        try {
+            decide(found.get());
+        } catch (ApiException e) {
+            fail(e.error());
+        }
+    }
+
+    private void decide(TableRecord before) {
+        if (FeatureLevel.isAboutStreams(request.change())
+                && records().level() < FeatureLevel.STREAMS) {
+            fail(FeatureLevel.NO_STREAMS_YET);
+            return;
+        }
+        TableDescriptor table = before.table();
+        TableDescriptor wanted =
+                TableChanges.apply(table, request.change(), context().wallMillis());
+        if (wanted.equals(table)) {
+            endUnchanged(context().descriptions().of(takesTime() ? updating(table) : table));
+            return;
+        }
+        List<Long> switches = switches(before, wanted);
+        boolean isChanging = table.status() == TableStatus.UPDATING;
+        if (takesTime() && !isChanging && !mayChangeOneMore()) {
+            fail(AdminErrors.TOO_MANY_CHANGING);
+            return;
+        }
+        if (!TableLayout.areMissing(wanted)) {
+            write(before, wanted, switches);
+            return;
+        }
+        TableLayout places = new TableLayout(context());
+        TableDescriptor placed = places.withIndexes(wanted);
+        records()
+                .allocate(
+                        places.left(),
+                        commit -> {
+                            if (commit == Commit.DONE) {
+                                write(before, placed, switches);
+                            } else {
+                                notCommitted(commit);
+                            }
+                        });
+    }
+
+    private void write(TableRecord before, TableDescriptor wanted, List<Long> switches) {
+        TableDescriptor table = before.table();
+        TableRecord changed = before.changed(takesTime() ? updating(wanted) : wanted, switches);
+        TableRecord after =
+                FeatureLevel.isAboutStreams(request.change())
+                        ? changed.redefined(context().wallMillis())
+                        : changed;
+        if (beginWriting()) {
+            tables().replace(
+                            before,
+                            after,
+                            commit -> committed(commit, after, answered(table, after.table())));
+        }
+    }
+
+    /**
+     * Returns the table for the answer. While throughput or class change, it shows the old values.
+     */
+    private TableDescriptor answered(TableDescriptor before, TableDescriptor after) {
+        return switch (request.change()) {
+            case TableChange.Capacity capacity
+                    when isOnDemand(before) == isOnDemand(after)
+                            && (takesTime() || !capacity.indexes().isEmpty()) ->
+                    TableChanges.withStatesOf(before, after);
+            case TableChange.StorageClass _, TableChange.Warmth _ ->
+                    TableChanges.withStatesOf(before, after);
+            case TableChange.Capacity _,
+                    TableChange.IndexLimits _,
+                    TableChange.AddIndex _,
+                    TableChange.DropIndex _,
+                    TableChange.IndexAndMore _,
+                    TableChange.EncryptionKey _,
+                    TableChange.StreamSetting _,
+                    TableChange.ExpirySetting _,
+                    TableChange.DeletionProtection _,
+                    TableChange.Tags _ ->
+                    after;
+        };
+    }
+
+    private static TableDescriptor updating(TableDescriptor table) {
+        return table.withStatus(TableStatus.UPDATING);
+    }
+
+    /**
+     * Tags and deletion protection concern only auto-admin, so they are in effect once committed.
+     */
+    @Override
+    boolean takesEffectLater() {
+        return switch (request.change()) {
+            case TableChange.DeletionProtection _, TableChange.Tags _ -> false;
+            case TableChange.ThroughputChange _,
+                    TableChange.StreamSetting _,
+                    TableChange.ExpirySetting _,
+                    TableChange.StorageClass _,
+                    TableChange.Warmth _,
+                    TableChange.EncryptionKey _,
+                    TableChange.IndexChange _,
+                    TableChange.IndexAndMore _ ->
+                    true;
+        };
+    }
+
+    /** Returns whether the table becomes UPDATING. If only indexes change, only they do. */
+    private boolean takesTime() {
+        return switch (request.change()) {
+            case TableChange.Capacity capacity ->
+                    capacity.mode().isPresent() || capacity.throughput().isPresent();
+            case TableChange.StorageClass _,
+                    TableChange.StreamSetting _,
+                    TableChange.AddIndex _,
+                    TableChange.DropIndex _,
+                    TableChange.IndexAndMore _ ->
+                    true;
+            case TableChange.Warmth _,
+                    TableChange.IndexLimits _,
+                    TableChange.EncryptionKey _,
+                    TableChange.ExpirySetting _,
+                    TableChange.DeletionProtection _,
+                    TableChange.Tags _ ->
+                    false;
+        };
+    }
+
+    /** Returns the times of the switches to on-demand within the last day, including this one. */
+    private List<Long> switches(TableRecord before, TableDescriptor wanted) {
+        long now = context().wallMillis();
+        List<Long> recent = new ArrayList<>();
+        for (Long millis : before.onDemandSwitches()) {
+            if (millis > now - DAY_MILLIS) {
+                recent.add(millis);
+            }
+        }
+        if (isOnDemand(wanted) && !isOnDemand(before.table())) {
+            if (recent.size() >= AdminErrors.MAX_ON_DEMAND_SWITCHES_A_DAY) {
+                throw new ApiException(AdminErrors.TOO_MANY_ON_DEMAND_SWITCHES);
+            }
+            recent.add(now);
+        }
+        return recent;
+    }
+
+    private static boolean isOnDemand(TableDescriptor table) {
+        return table.settings().billing().mode() == BillingMode.PAY_PER_REQUEST;
+    }
+}

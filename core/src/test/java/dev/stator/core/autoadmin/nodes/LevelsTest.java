@@ -1,0 +1,152 @@
+package dev.stator.core.autoadmin.nodes;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.NODE_C;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminRequest.AddNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
+import dev.stator.core.wire.AdminMessage.AdminRequest.DrainNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.ReplaceNode;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.MembershipMessage.ChangeMembers;
+import dev.stator.core.wire.MembershipMessage.TellRemoved;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitMessage.FindingsTold;
+import dev.stator.core.wire.SplitMessage.SplitPartition;
+import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What auto-admin does in a cluster of four nodes that stays at a feature level. */
+class LevelsTest {
+    private static final NodeId NODE_D = new NodeId(0xD, 4);
+
+    private final SmallWorld world = new SmallWorld(1);
+
+    static IntStream levels() {
+        return IntStream.rangeClosed(FeatureLevel.FIRST, FeatureLevel.HIGHEST);
+    }
+
+    private void begin(int level) {
+        world.offeredLevel = level;
+        world.founders = new ArrayList<>(SampleTables.NODES);
+        world.founders.add(new ClusterNode(NODE_D, "a", "delta", "", false));
+        for (NodeId node : world.up()) {
+            world.crash(node);
+            world.restart(node);
+        }
+        world.start(NODE_D);
+        world.lead(NODE_B);
+        world.run(500);
+    }
+
+    private boolean isTooEarly(AdminRequest request) {
+        return world.ask(request).toString().contains("before all nodes of the cluster run");
+    }
+
+    private List<Message> said() {
+        return world.transmitted.stream()
+                .filter(sent -> sent.from().role() == Address.Role.ADMIN)
+                .map(Envelope::message)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void nodesAreChangedFromTheLevelOnThatKnowsHow(int level) {
+        begin(level);
+        ClusterNode fifth = new ClusterNode(new NodeId(0xE, 5), "b");
+        world.start(fifth.node());
+
+        assertThat(isTooEarly(new DrainNode("delta", true))).isEqualTo(level < 3);
+        assertThat(isTooEarly(new AddNode(fifth))).isEqualTo(level < 4);
+        assertThat(isTooEarly(new RemoveNode("delta"))).isEqualTo(level < 4);
+        assertThat(isTooEarly(new AddNode(fifth.inRack("r1")))).isEqualTo(level < 5);
+        assertThat(isTooEarly(new ReplaceNode("delta"))).isEqualTo(level < 5);
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void nothingIsSaidThatTheNodesDoNotKnow(int level) {
+        begin(level);
+        world.ask(new CreateTable(wanted("orders")));
+        world.ask(new CreateTable(wanted("gone")));
+        world.ask(new DeleteTable(ACCOUNT, "gone"));
+        GroupId first = world.host(NODE_B).held.firstKey();
+        Optional<PlacementKey> key = Optional.of(PlacementKey.atHash(1L << 60));
+        Finding large = new Finding(first, 0, 0, Verdict.SPLIT_FOR_SIZE, key);
+        world.transmit(
+                new Envelope(
+                        Address.storage(NODE_B),
+                        Address.admin(NODE_B),
+                        new FindingsTold(List.of(large))));
+        world.run(1_000);
+        world.host(NODE_D).held.putAll(world.host(NODE_A).held); // It is no member of these.
+        world.run(1_000);
+        world.crash(NODE_A);
+        world.run(50_000);
+
+        assertThat(said()).allMatch(message -> FeatureLevel.of(message) <= level);
+        assertThat(said().stream().anyMatch(TellRemoved.class::isInstance)).isEqualTo(level >= 3);
+        assertThat(said().stream().anyMatch(LevelsTest::namesLogReplica)).isEqualTo(level >= 4);
+        assertThat(said().stream().anyMatch(SplitPartition.class::isInstance))
+                .isEqualTo(level >= 6);
+    }
+
+    private static boolean namesLogReplica(Message message) {
+        return message instanceof ChangeMembers change
+                && change.members().stream().anyMatch(each -> each.role() != Member.Role.STORAGE);
+    }
+
+    /** Else a node of the version before could still join, or be started again. */
+    @Test
+    void aLevelIsInForceOnlyOnceTheSystemGroupHasIt() {
+        begin(4);
+        world.isLost = sent -> sent.message() instanceof PartitionCall;
+        world.offeredLevel = 5;
+        world.run(3_000);
+        assertThat(world.levelInForce).isEqualTo(4);
+        assertThat(said()).allMatch(message -> FeatureLevel.of(message) <= 4);
+
+        world.isLost = _ -> false;
+        world.run(10_000);
+        assertThat(world.levelInForce).isEqualTo(5);
+    }
+
+    @Test
+    void theNextAutoAdminKeepsTheLevelAndRaisesItFurther() {
+        begin(4);
+        world.offeredLevel = 2;
+        world.levelInForce = 0;
+        world.lead(NODE_C);
+        world.run(500);
+        assertThat(world.levelInForce).isEqualTo(4);
+
+        world.offeredLevel = 6;
+        world.run(500);
+        assertThat(world.levelInForce).isEqualTo(6);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.stator.core.autoadmin.nodes;
+
+import static dev.stator.core.metadata.SampleTables.MEMBERS;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest.AddNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminMessage.AdminRequest.DrainNode;
+import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.model.table.StreamViewType;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableSettings;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A fourth node is drained, and is to leave the cluster. */
+class NodeRemovalTest {
+    private static final NodeId NODE_D = new NodeId(0xD, 4);
+    private static final ClusterNode DELTA = new ClusterNode(NODE_D, "a", "delta", "", false);
+
+    private final SmallWorld world = new SmallWorld(1);
+
+    @BeforeEach
+    void aFourthNodeIsDrained() {
+        world.start(NODE_D);
+        world.lead(NODE_A);
+        world.run(500);
+        assertThat(world.ask(new AddNode(DELTA))).isInstanceOf(AdminResponse.NodeAdded.class);
+        assertThat(world.ask(new DrainNode("delta", true))).isInstanceOf(AdminResponse.Nodes.class);
+        world.transmit(
+                new Envelope(
+                        Address.storage(NODE_A),
+                        Address.admin(NODE_A),
+                        new PushRoutes(
+                                List.of(new GroupRoute(GroupId.SYSTEM, NODE_A, MEMBERS, 1)))));
+        world.run(100);
+    }
+
+    private void createTableWithStream() {
+        TableDescriptor table = wanted("orders");
+        TableSettings.Stream stream =
+                new TableSettings.Stream(true, StreamViewType.KEYS_ONLY, "2001-01-01T00:00:00.000");
+        assertThat(
+                        world.ask(
+                                new CreateTable(
+                                        table.withSettings(table.settings().withStream(stream)))))
+                .isInstanceOf(AdminResponse.Table.class);
+    }
+
+    private String removal() {
+        return world.ask(new RemoveNode("delta")).toString();
+    }
+
+    @Test
+    void itStaysWhileRecordsOfStreamsCanBeReadThere() {
+        createTableWithStream();
+        world.changesKeptUntilMillis = world.wallMillis() + 60_000;
+        assertThat(removal()).contains("'delta' has records of streams, which can be read until");
+
+        world.run(60_000);
+        assertThat(removal()).doesNotContain("delta");
+    }
+
+    @Test
+    void itGoesAtOnceWhereNoTableHasHadAStream() {
+        world.changesKeptUntilMillis = world.wallMillis() + 60_000;
+        assertThat(removal()).doesNotContain("delta");
+    }
+
+    @Test
+    void itGoesAtOnceWhenItIsAway() {
+        createTableWithStream();
+        world.changesKeptUntilMillis = world.wallMillis() + 600_000;
+        world.crash(NODE_D);
+        world.run(60_000);
+        assertThat(removal()).doesNotContain("delta");
+    }
+}

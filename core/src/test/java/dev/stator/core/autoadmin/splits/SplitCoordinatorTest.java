@@ -1,0 +1,132 @@
+package dev.stator.core.autoadmin.splits;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.records.PlannedSplit;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
+import dev.stator.core.wire.AdminMessage.AdminRequest.DeleteTable;
+import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
+import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitMessage.FindingsTold;
+import dev.stator.core.wire.SplitMessage.SplitDecided;
+import dev.stator.core.wire.SplitMessage.SplitPartition;
+import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.StreamViewType;
+import dev.stator.model.table.TableStatus;
+import dev.stator.replication.GroupId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SplitCoordinatorTest {
+    private final SmallWorld world = new SmallWorld(1);
+
+    /** Has a split planned, and made by its parent; auto-admin has not heard of that. */
+    private PlannedSplit splitUnheard() {
+        world.lead(NODE_A);
+        world.run(500);
+        world.ask(new CreateTable(wanted("orders")));
+        GroupId parent = new GroupId(record().table().partitions().getFirst().groupId());
+        PlacementKey key = PlacementKey.atHash(1L << 60);
+        Finding large = new Finding(parent, 0, 0, Verdict.SPLIT_FOR_SIZE, Optional.of(key));
+        tell(new FindingsTold(List.of(large)));
+        world.run(1_000);
+
+        PlannedSplit split = record().splits().getFirst();
+        for (SmallWorld.Host host : world.hosts.values()) {
+            ReplicaDescriptor whole = Objects.requireNonNull(host.held.get(parent));
+            KeyRange upper = new KeyRange(key, whole.range().to());
+            host.held.put(
+                    split.child(),
+                    new ReplicaDescriptor(split.child(), whole.tableId(), upper, whole.members()));
+        }
+        return split;
+    }
+
+    private void tell(Message message) {
+        world.transmit(new Envelope(Address.storage(NODE_A), Address.admin(NODE_A), message));
+    }
+
+    private TableRecord record() {
+        return world.store.table(ACCOUNT, "orders").orElseThrow();
+    }
+
+    private void assertBothAreDropped(PlannedSplit split) {
+        assertThat(world.store.tables()).isEmpty();
+        for (SmallWorld.Host host : world.hosts.values()) {
+            assertThat(host.held).isEmpty();
+            assertThat(host.dropped).contains(split.parent(), split.child());
+        }
+    }
+
+    @Test
+    void aSplitThatIsHeardOfWhileItsTableIsDeletedHasItsChildDroppedBeforeTheAnswer() {
+        PlannedSplit split = splitUnheard();
+        long deletion = world.begin(new DeleteTable(ACCOUNT, "orders"));
+        assertThat(record().status()).isEqualTo(TableStatus.DELETING);
+        tell(new SplitDecided(split.parent(), split.child(), 9, ""));
+        world.answer(deletion);
+
+        assertBothAreDropped(split);
+    }
+
+    @Test
+    void theChildOfASplitThatIsOnlyPlannedIsDroppedWithItsTable() {
+        PlannedSplit split = splitUnheard();
+        world.run(1_000);
+        assertThat(world.ended.contains(split.child())).as("while it is planned").isFalse();
+        world.ask(new DeleteTable(ACCOUNT, "orders"));
+
+        assertBothAreDropped(split);
+        world.run(2_000);
+        assertThat(world.ended.contains(split.child())).isTrue();
+    }
+
+    /** It would end the stream while routers still write. */
+    @Test
+    void aRequestToSplitTellsTheParentNothingOfTheDeletion() {
+        splitUnheard();
+        assertThat(lastToldVersion()).isEqualTo(record().version());
+        world.isLost = sent -> sent.message() instanceof Message.DropReplica;
+        world.begin(new DeleteTable(ACCOUNT, "orders"));
+        world.run(1_000);
+
+        assertThat(lastToldVersion()).isZero();
+    }
+
+    private long lastToldVersion() {
+        return world.transmitted.reversed().stream()
+                .map(Envelope::message)
+                .filter(SplitPartition.class::isInstance)
+                .findFirst()
+                .flatMap(asked -> ((SplitPartition) asked).table())
+                .orElseThrow()
+                .version();
+    }
+
+    /** The child would make no records, and have no shard. */
+    @Test
+    void aStreamIsNotEnabledWhileASplitMayHaveBeenMadeUnheard() {
+        splitUnheard();
+        var setting = new TableChange.StreamSetting(Optional.of(StreamViewType.KEYS_ONLY));
+
+        world.begin(new UpdateTable(ACCOUNT, "orders", setting));
+        world.run(1_000);
+
+        assertThat(record().streams()).hasSize(1);
+        assertThat(record().isStreamSettled()).isFalse();
+    }
+}
