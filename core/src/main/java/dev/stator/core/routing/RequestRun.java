@@ -187,8 +187,8 @@ final class RequestRun implements OperationContext {
             boolean exact,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
         Answer<Outcome<PartitionResponse.ToReadChanges>> answer = new Answer<>(then);
-        ShardRead.Receiver receiver =
-                new ShardRead.Receiver() {
+        StreamShardRead.Receiver receiver =
+                new StreamShardRead.Receiver() {
                     @Override
                     public void answered(PartitionResponse.ToReadChanges answered) {
                         if (answered instanceof PartitionResponse.ChangesRead page
@@ -206,7 +206,7 @@ final class RequestRun implements OperationContext {
                         answer.accept(new Outcome.Failed<>(error, true));
                     }
                 };
-        ShardRead read = new ShardRead(core, partition, request, exact, receiver);
+        StreamShardRead read = new StreamShardRead(core, partition, request, exact, receiver);
         if (ask(read, answer)) {
             read.startForClient(deadlineNanos());
         }

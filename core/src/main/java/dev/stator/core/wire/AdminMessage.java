@@ -140,7 +140,7 @@ public sealed interface AdminMessage extends Message {
                 implements AdminRequest, ReadOnly {}
 
         /** The same with only those partitions that some shards are of. */
-        record DescribeShards(String accountId, StreamName stream, ShardChoice choice)
+        record DescribeShards(String accountId, StreamName stream, StreamShardChoice choice)
                 implements AdminRequest, ReadOnly {}
 
         /** A request about the tags or the resource-based policy of a stream. */

@@ -26,9 +26,9 @@ public record StreamDescriptor(
         TableDescriptor table,
         TableSettings.Stream stream,
         long createdAtMillis,
-        List<ShardLine> bounds) {
+        List<StreamShardLine> bounds) {
     /** A partition, and its shards. */
-    public record Part(PartitionDescriptor partition, ShardLine shards) {}
+    public record Part(PartitionDescriptor partition, StreamShardLine shards) {}
 
     public StreamDescriptor {
         bounds = List.copyOf(bounds);
@@ -61,11 +61,11 @@ public record StreamDescriptor(
      * The same with the partitions that the chosen shards are of, and with one more that shows
      * whether any shard is open.
      */
-    public StreamDescriptor narrowedTo(ShardChoice choice) {
+    public StreamDescriptor narrowedTo(StreamShardChoice choice) {
         SortedSet<Integer> kept =
                 switch (choice) {
-                    case ShardChoice.OfGroup(long groupId) -> positionsOf(groupId);
-                    case ShardChoice.First first -> positionsOf(first);
+                    case StreamShardChoice.OfGroup(long groupId) -> positionsOf(groupId);
+                    case StreamShardChoice.First first -> positionsOf(first);
                 };
         if (!bounds.isEmpty()) {
             kept.add(
@@ -84,15 +84,16 @@ public record StreamDescriptor(
     private SortedSet<Integer> positionsOf(long groupId) {
         SortedSet<Integer> positions = new TreeSet<>();
         for (int i = 0; i < bounds.size(); i++) {
-            if (ShardName.inId(table.partitions().get(i).groupId()) == ShardName.inId(groupId)) {
+            if (StreamShardName.inId(table.partitions().get(i).groupId())
+                    == StreamShardName.inId(groupId)) {
                 positions.add(i);
             }
         }
         return positions;
     }
 
-    private SortedSet<Integer> positionsOf(ShardChoice.First choice) {
-        NavigableMap<ShardName, Integer> first = new TreeMap<>(ShardName.ORDER);
+    private SortedSet<Integer> positionsOf(StreamShardChoice.First choice) {
+        NavigableMap<StreamShardName, Integer> first = new TreeMap<>(StreamShardName.ORDER);
         for (int i = 0; i < bounds.size(); i++) {
             for (StreamShard shard : bounds.get(i).shardsOf(table.partitions().get(i))) {
                 if (isAmong(choice, shard)) {
@@ -106,17 +107,17 @@ public record StreamDescriptor(
         return new TreeSet<>(first.values());
     }
 
-    private static boolean isAmong(ShardChoice.First choice, StreamShard shard) {
+    private static boolean isAmong(StreamShardChoice.First choice, StreamShard shard) {
         boolean isBehind =
                 choice.after()
-                        .map(after -> ShardName.ORDER.compare(shard.name(), after) > 0)
+                        .map(after -> StreamShardName.ORDER.compare(shard.name(), after) > 0)
                         .orElse(true);
         boolean isChild =
                 choice.parent()
                         .map(wanted ->
                                 shard.parent()
                                         .filter(parent ->
-                                                ShardName.ORDER.compare(parent, wanted) == 0)
+                                                StreamShardName.ORDER.compare(parent, wanted) == 0)
                                         .isPresent())
                         .orElse(true);
         return isBehind && isChild;

@@ -47,13 +47,13 @@ public final class StreamFields {
         return new StreamName(reader.readString(), reader.readString());
     }
 
-    static void write(BinaryWriter writer, ShardChoice choice) {
+    static void write(BinaryWriter writer, StreamShardChoice choice) {
         switch (choice) {
-            case ShardChoice.OfGroup(long groupId) -> {
+            case StreamShardChoice.OfGroup(long groupId) -> {
                 writer.writeByte(OF_GROUP);
                 writer.writeVarint(groupId);
             }
-            case ShardChoice.First(int count, var after, var parent) -> {
+            case StreamShardChoice.First(int count, var after, var parent) -> {
                 writer.writeByte(FIRST);
                 writer.writeVarint(count);
                 writeShard(writer, after);
@@ -62,18 +62,18 @@ public final class StreamFields {
         }
     }
 
-    static ShardChoice readChoice(BinaryReader reader) {
+    static StreamShardChoice readChoice(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
-            case OF_GROUP -> new ShardChoice.OfGroup(reader.readVarint());
+            case OF_GROUP -> new StreamShardChoice.OfGroup(reader.readVarint());
             case FIRST ->
-                    new ShardChoice.First(
+                    new StreamShardChoice.First(
                             reader.readVarint32(), readShard(reader), readShard(reader));
             default -> throw Fields.unknown("choice of shards", kind);
         };
     }
 
-    private static void writeShard(BinaryWriter writer, Optional<ShardName> shard) {
+    private static void writeShard(BinaryWriter writer, Optional<StreamShardName> shard) {
         Fields.writeOptional(
                 writer,
                 shard,
@@ -83,8 +83,9 @@ public final class StreamFields {
                 });
     }
 
-    private static Optional<ShardName> readShard(BinaryReader reader) {
-        return Fields.readOptional(reader, in -> new ShardName(in.readVarint(), in.readVarint()));
+    private static Optional<StreamShardName> readShard(BinaryReader reader) {
+        return Fields.readOptional(
+                reader, in -> new StreamShardName(in.readVarint(), in.readVarint()));
     }
 
     static void write(BinaryWriter writer, StreamViewType viewType) {
@@ -115,7 +116,7 @@ public final class StreamFields {
         return readStream(
                 reader,
                 1 + 2,
-                createdAtMillis -> ShardLine.first(readBounds(reader), createdAtMillis));
+                createdAtMillis -> StreamShardLine.first(readBounds(reader), createdAtMillis));
     }
 
     static void write(BinaryWriter writer, StreamDescriptor stream) {
@@ -139,7 +140,7 @@ public final class StreamFields {
      * @param line reads one, of a stream that was made at the given time
      */
     private static StreamDescriptor readStream(
-            BinaryReader reader, int lineBytesMin, LongFunction<ShardLine> line) {
+            BinaryReader reader, int lineBytesMin, LongFunction<StreamShardLine> line) {
         TableDescriptor table = Fields.readTable(reader);
         TableSettings.Stream stream =
                 new TableSettings.Stream(
@@ -156,7 +157,7 @@ public final class StreamFields {
         }
     }
 
-    private static void write(BinaryWriter writer, ShardLine line) {
+    private static void write(BinaryWriter writer, StreamShardLine line) {
         writeShard(writer, line.origin());
         Fields.writeList(
                 writer,
@@ -168,11 +169,13 @@ public final class StreamFields {
         writer.writeVarint(line.untilLsn());
     }
 
-    private static ShardLine readLine(BinaryReader reader) {
-        return new ShardLine(
+    private static StreamShardLine readLine(BinaryReader reader) {
+        return new StreamShardLine(
                 readShard(reader),
                 Fields.readList(
-                        reader, 2, in -> new ShardLine.Opening(in.readVarint(), in.readVarint())),
+                        reader,
+                        2,
+                        in -> new StreamShardLine.Opening(in.readVarint(), in.readVarint())),
                 reader.readVarint());
     }
 

@@ -11,7 +11,11 @@ import java.util.Optional;
  * @param isLast whether no shard goes on from this one
  */
 public record StreamShard(
-        ShardName name, Optional<ShardName> parent, long sinceLsn, long untilLsn, boolean isLast) {
+        StreamShardName name,
+        Optional<StreamShardName> parent,
+        long sinceLsn,
+        long untilLsn,
+        boolean isLast) {
 
     /** Returns the LSN that the shard's StartingSequenceNumber stands for. */
     public long firstLsn() {

@@ -3,10 +3,10 @@ package dev.stator.core.operations;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ToReadChanges;
-import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDefinition;
@@ -58,11 +58,11 @@ final class FakeStreams {
         if (stream != null) {
             StreamName name = new StreamName(table.name(), stream.label());
             StreamDescriptor before = streams.get(name);
-            List<ShardLine> bounds = new ArrayList<>();
+            List<StreamShardLine> bounds = new ArrayList<>();
             for (int i = 0; i < told.size(); i++) {
                 bounds.add(
                         before == null
-                                ? ShardLine.first(told.get(i), FakeCluster.NOW_MILLIS)
+                                ? StreamShardLine.first(told.get(i), FakeCluster.NOW_MILLIS)
                                 : before.bounds().get(i).with(told.get(i), nowMillis));
             }
             streams.put(name, new StreamDescriptor(table, stream, FakeCluster.NOW_MILLIS, bounds));
@@ -85,10 +85,10 @@ final class FakeStreams {
     /** The last shards of a table's stream end without an entry, as those of a split may. */
     void endEmpty(String tableName) {
         StreamDescriptor stream = lastOf(tableName);
-        List<ShardLine> bounds =
+        List<StreamShardLine> bounds =
                 stream.bounds().stream()
                         .map(line ->
-                                new ShardLine(
+                                new StreamShardLine(
                                         line.origin(), line.openings(), line.last().sinceLsn()))
                         .toList();
         streams.put(
@@ -101,7 +101,7 @@ final class FakeStreams {
     void noteShards(String tableName) {
         nowMillis++;
         StreamDescriptor stream = lastOf(tableName);
-        List<ShardLine> bounds = new ArrayList<>();
+        List<StreamShardLine> bounds = new ArrayList<>();
         for (int i = 0; i < stream.bounds().size(); i++) {
             StreamBounds told = partition(stream, i).lastShard().orElseThrow();
             bounds.add(stream.bounds().get(i).with(told, nowMillis));

@@ -161,7 +161,7 @@ final class RandomMessages {
     private StreamDescriptor stream() {
         TableDescriptor table = table();
         long createdAtMillis = random.nextLong();
-        List<ShardLine> bounds = new ArrayList<>();
+        List<StreamShardLine> bounds = new ArrayList<>();
         for (int i = 0; i < table.partitions().size(); i++) {
             bounds.add(shards(createdAtMillis));
         }
@@ -173,19 +173,19 @@ final class RandomMessages {
     }
 
     /** Often only the one that the stream began with. */
-    private ShardLine shards(long createdAtMillis) {
-        ShardLine first =
-                ShardLine.first((StreamBounds) value(StreamBounds.class), createdAtMillis);
+    private StreamShardLine shards(long createdAtMillis) {
+        StreamShardLine first =
+                StreamShardLine.first((StreamBounds) value(StreamBounds.class), createdAtMillis);
         if (random.nextBoolean()) {
             return first;
         }
-        List<ShardLine.Opening> openings = new ArrayList<>(first.openings());
-        openings.addAll(many(() -> (ShardLine.Opening) value(ShardLine.Opening.class)));
-        Optional<ShardName> origin =
+        List<StreamShardLine.Opening> openings = new ArrayList<>(first.openings());
+        openings.addAll(many(() -> (StreamShardLine.Opening) value(StreamShardLine.Opening.class)));
+        Optional<StreamShardName> origin =
                 random.nextBoolean()
-                        ? Optional.of((ShardName) value(ShardName.class))
+                        ? Optional.of((StreamShardName) value(StreamShardName.class))
                         : Optional.empty();
-        return new ShardLine(origin, openings, first.untilLsn());
+        return new StreamShardLine(origin, openings, first.untilLsn());
     }
 
     private GroupRanges.Range groups() {

@@ -39,7 +39,7 @@ public final class Tail {
     private final Consumer<String> notes;
 
     /** The shards that are being read, by their ids. */
-    private final Map<String, ShardReader> readers = new LinkedHashMap<>();
+    private final Map<String, StreamShardReader> readers = new LinkedHashMap<>();
 
     /** The ids of those that were read to their ends, or are not wanted. */
     private final Set<String> finished = new HashSet<>();
@@ -123,7 +123,7 @@ public final class Tail {
             if (!finished.contains(shard.id())
                     && !readers.containsKey(shard.id())
                     && !unfinished.contains(shard.parentId())) {
-                readers.put(shard.id(), new ShardReader(stream, shard.id(), since, notes));
+                readers.put(shard.id(), new StreamShardReader(stream, shard.id(), since, notes));
             }
         }
     }
@@ -164,8 +164,8 @@ public final class Tail {
     /** Reads a page of each shard; returns whether any had records. */
     private boolean readPages() throws InterruptedException, TransferException, RefusedException {
         boolean found = false;
-        for (Map.Entry<String, ShardReader> shard : List.copyOf(readers.entrySet())) {
-            ShardReader reader = shard.getValue();
+        for (Map.Entry<String, StreamShardReader> shard : List.copyOf(readers.entrySet())) {
+            StreamShardReader reader = shard.getValue();
             List<AttributeValue> records = reader.next();
             print(records);
             found |= !records.isEmpty() || reader.isPassingOver();

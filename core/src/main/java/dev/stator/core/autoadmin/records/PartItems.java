@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.ShardLine;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
@@ -140,7 +140,7 @@ final class PartItems {
     }
 
     static PartitionPart decodePartition(Item item) {
-        SortedMap<Integer, ShardLine> shards = new TreeMap<>();
+        SortedMap<Integer, StreamShardLine> shards = new TreeMap<>();
         for (AttributeValue element : SystemItems.list(item, SHARDS)) {
             if (!(element instanceof AttributeValue.M(var attributes))) {
                 throw new MalformedEncodingException("not the shards of a stream");

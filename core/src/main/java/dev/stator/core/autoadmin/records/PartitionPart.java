@@ -1,6 +1,6 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.ShardLine;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * @param shards the partition's stream shards, by the position of their stream in the record
  */
 record PartitionPart(
-        TableId owner, PartitionDescriptor partition, SortedMap<Integer, ShardLine> shards) {
+        TableId owner, PartitionDescriptor partition, SortedMap<Integer, StreamShardLine> shards) {
     /** Returns the parts of a record in the order of their groups, so a new one is usually last. */
     static List<PartitionPart> allOf(TableRecord record) {
         List<PartitionPart> all = new ArrayList<>();
@@ -38,14 +38,14 @@ record PartitionPart(
         return all;
     }
 
-    private static SortedMap<Integer, ShardLine> shardsAt(
+    private static SortedMap<Integer, StreamShardLine> shardsAt(
             int position, List<StreamRecord> streams) {
         if (streams.isEmpty()) {
             return Collections.emptySortedMap();
         }
-        SortedMap<Integer, ShardLine> shards = new TreeMap<>();
+        SortedMap<Integer, StreamShardLine> shards = new TreeMap<>();
         for (int stream = 0; stream < streams.size(); stream++) {
-            List<ShardLine> bounds = streams.get(stream).bounds();
+            List<StreamShardLine> bounds = streams.get(stream).bounds();
             if (!bounds.isEmpty()) {
                 shards.put(stream, bounds.get(position));
             }

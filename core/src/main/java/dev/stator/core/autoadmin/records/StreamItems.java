@@ -1,8 +1,8 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.ShardLine;
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamShardLine;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.DecimalNumber;
@@ -98,14 +98,14 @@ final class StreamItems {
         return new StreamResource(tags, SystemItems.policy(entry));
     }
 
-    static AttributeValue encodeBounds(long createdAtMillis, List<ShardLine> bounds) {
+    static AttributeValue encodeBounds(long createdAtMillis, List<StreamShardLine> bounds) {
         List<AttributeValue> encoded = new ArrayList<>();
-        for (ShardLine line : bounds) {
-            if (line.equals(ShardLine.NONE)) {
+        for (StreamShardLine line : bounds) {
+            if (line.equals(StreamShardLine.NONE)) {
                 encoded.add(new AttributesBuilder().toMap());
                 continue;
             }
-            ShardLine.Opening first = line.openings().getFirst();
+            StreamShardLine.Opening first = line.openings().getFirst();
             AttributesBuilder entry = new AttributesBuilder(2);
             entry.put(SINCE, number(first.sinceLsn()));
             if (!line.isOpen()) {
@@ -125,9 +125,9 @@ final class StreamItems {
         return new AttributeValue.L(encoded);
     }
 
-    private static AttributeValue encodeLater(ShardLine line) {
+    private static AttributeValue encodeLater(StreamShardLine line) {
         List<AttributeValue> encoded = new ArrayList<>();
-        for (ShardLine.Opening opening : line.openings().subList(1, line.openings().size())) {
+        for (StreamShardLine.Opening opening : line.openings().subList(1, line.openings().size())) {
             AttributesBuilder entry = new AttributesBuilder(2);
             entry.put(SINCE, number(opening.sinceLsn()));
             entry.put(OPENED_AT, number(opening.atMillis()));
@@ -171,19 +171,19 @@ final class StreamItems {
         throw new MalformedEncodingException("not a view type: " + name);
     }
 
-    static List<ShardLine> decodeBounds(long createdAtMillis, List<AttributeValue> encoded) {
-        List<ShardLine> bounds = new ArrayList<>();
+    static List<StreamShardLine> decodeBounds(long createdAtMillis, List<AttributeValue> encoded) {
+        List<StreamShardLine> bounds = new ArrayList<>();
         for (AttributeValue element : encoded) {
             Item entry = entry(element);
             if (entry.get(SINCE) == null) {
-                bounds.add(ShardLine.NONE);
+                bounds.add(StreamShardLine.NONE);
                 continue;
             }
             boolean isAsItBegan = entry.get(LATER) == null;
-            List<ShardLine.Opening> openings = new ArrayList<>();
+            List<StreamShardLine.Opening> openings = new ArrayList<>();
             openings.add(
                     isAsItBegan
-                            ? new ShardLine.Opening(
+                            ? new StreamShardLine.Opening(
                                     SystemItems.number(entry, SINCE), createdAtMillis)
                             : opening(entry));
             if (!isAsItBegan) {
@@ -191,11 +191,11 @@ final class StreamItems {
                         .forEach(later -> openings.add(opening(entry(later))));
             }
             bounds.add(
-                    new ShardLine(
+                    new StreamShardLine(
                             entry.get(PARENT_GROUP) == null
                                     ? Optional.empty()
                                     : Optional.of(
-                                            new ShardName(
+                                            new StreamShardName(
                                                     SystemItems.number(entry, PARENT_OPENED_AT),
                                                     SystemItems.number(entry, PARENT_GROUP))),
                             openings,
@@ -206,8 +206,8 @@ final class StreamItems {
         return bounds;
     }
 
-    private static ShardLine.Opening opening(Item entry) {
-        return new ShardLine.Opening(
+    private static StreamShardLine.Opening opening(Item entry) {
+        return new StreamShardLine.Opening(
                 SystemItems.number(entry, SINCE), SystemItems.number(entry, OPENED_AT));
     }
 

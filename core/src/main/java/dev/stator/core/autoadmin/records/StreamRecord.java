@@ -1,9 +1,9 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
@@ -27,7 +27,7 @@ public record StreamRecord(
         TableSettings.Stream settings,
         long createdAtMillis,
         @Nullable Long endedAtMillis,
-        List<ShardLine> bounds,
+        List<StreamShardLine> bounds,
         StreamResource resource) {
     public StreamRecord {
         bounds = List.copyOf(bounds);
@@ -68,12 +68,12 @@ public record StreamRecord(
         if (isSettled()) {
             return this;
         }
-        List<ShardLine> lines = new ArrayList<>();
+        List<StreamShardLine> lines = new ArrayList<>();
         for (int i = 0; i < known.size(); i++) {
             lines.add(
                     i < bounds.size()
                             ? bounds.get(i).with(known.get(i), nowMillis)
-                            : ShardLine.first(known.get(i), createdAtMillis));
+                            : StreamShardLine.first(known.get(i), createdAtMillis));
         }
         return new StreamRecord(
                 settings, createdAtMillis, settings.enabled() ? null : nowMillis, lines, resource);
@@ -88,7 +88,7 @@ public record StreamRecord(
         if (endedAtMillis != null) {
             return this;
         }
-        List<ShardLine> lines = new ArrayList<>(bounds);
+        List<StreamShardLine> lines = new ArrayList<>(bounds);
         for (int i = 0; i < lines.size(); i++) {
             StreamBounds last = told.get(new GroupId(table.partitions().get(i).groupId()));
             if (last != null && last.label().equals(label())) {
@@ -117,8 +117,8 @@ public record StreamRecord(
         if (bounds.isEmpty()) {
             return this;
         }
-        List<ShardLine> lines = new ArrayList<>(bounds);
-        ShardLine child = ShardLine.NONE;
+        List<StreamShardLine> lines = new ArrayList<>(bounds);
+        StreamShardLine child = StreamShardLine.NONE;
         if (lines.get(partition).isOpen()) {
             lines.set(
                     partition,
@@ -140,7 +140,7 @@ public record StreamRecord(
         if (endedAtMillis != null && endedAtMillis <= sinceMillis) {
             return Optional.empty();
         }
-        List<ShardLine> lines = new ArrayList<>();
+        List<StreamShardLine> lines = new ArrayList<>();
         for (int i = 0; i < bounds.size(); i++) {
             PartitionDescriptor partition = table.partitions().get(i);
             lines.add(bounds.get(i).withoutEnded(partition.groupId(), sinceMillis));
@@ -148,7 +148,7 @@ public record StreamRecord(
         return Optional.of(with(lines));
     }
 
-    StreamRecord with(List<ShardLine> lines) {
+    StreamRecord with(List<StreamShardLine> lines) {
         return new StreamRecord(settings, createdAtMillis, endedAtMillis, lines, resource);
     }
 
@@ -160,7 +160,7 @@ public record StreamRecord(
     public long lastOpenedAtMillis() {
         return bounds.stream()
                 .flatMap(line -> line.openings().stream())
-                .mapToLong(ShardLine.Opening::atMillis)
+                .mapToLong(StreamShardLine.Opening::atMillis)
                 .reduce(createdAtMillis, Math::max);
     }
 

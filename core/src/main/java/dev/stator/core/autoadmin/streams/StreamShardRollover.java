@@ -7,8 +7,8 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage.EndShard;
 import dev.stator.core.wire.IndexMessage.TableDefined;
-import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
@@ -104,7 +104,7 @@ final class StreamShardRollover {
             return;
         }
         for (int i = 0; i < stream.bounds().size() && endings.size() < ASKED_MAX; i++) {
-            ShardLine line = stream.bounds().get(i);
+            StreamShardLine line = stream.bounds().get(i);
             boolean isOld = context.wallMillis() - line.last().atMillis() >= shardMillis;
             if (isOld && line.openings().size() < SHARDS_MAX) {
                 GroupId group = new GroupId(record.table().partitions().get(i).groupId());

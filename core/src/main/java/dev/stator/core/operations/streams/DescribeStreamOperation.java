@@ -8,12 +8,12 @@ import dev.stator.core.operations.api.StreamDescription.Status;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.operations.tables.TableDescriptions;
-import dev.stator.core.wire.ShardChoice;
-import dev.stator.core.wire.ShardLine;
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
+import dev.stator.core.wire.StreamShardChoice;
+import dev.stator.core.wire.StreamShardLine;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.error.Messages;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,13 +48,13 @@ public final class DescribeStreamOperation {
     }
 
     /** One more than fit, to know whether there are more. */
-    private ShardChoice choice() {
-        Optional<ShardName> parent = request.childrenOf().flatMap(ShardIds::parse);
+    private StreamShardChoice choice() {
+        Optional<StreamShardName> parent = request.childrenOf().flatMap(StreamShardIds::parse);
         return request.childrenOf().isPresent() && parent.isEmpty()
-                ? ShardChoice.NONE
-                : new ShardChoice.First(
+                ? StreamShardChoice.NONE
+                : new StreamShardChoice.First(
                         request.limit() + 1,
-                        request.exclusiveStartShardId().flatMap(ShardIds::floor),
+                        request.exclusiveStartShardId().flatMap(StreamShardIds::floor),
                         parent);
     }
 
@@ -85,8 +85,8 @@ public final class DescribeStreamOperation {
     private List<Shard> wanted(StreamLookup.Found found) {
         List<Shard> wanted = new ArrayList<>();
         String after = request.exclusiveStartShardId().orElse("");
-        List<StreamShard> shards = ShardIds.ordered(found.stream());
-        Map<ShardName, StreamShard> successors = new TreeMap<>(ShardName.ORDER);
+        List<StreamShard> shards = StreamShardIds.ordered(found.stream());
+        Map<StreamShardName, StreamShard> successors = new TreeMap<>(StreamShardName.ORDER);
         shards.forEach(shard -> shard.parent().ifPresent(parent -> successors.put(parent, shard)));
         for (StreamShard shard : shards) {
             StreamShard next = successors.get(shard.name());
@@ -111,8 +111,8 @@ public final class DescribeStreamOperation {
 
     private static Shard described(StreamShard shard, SequenceNumbers numbers) {
         return new Shard(
-                ShardIds.of(shard.name()),
-                shard.parent().map(ShardIds::of),
+                StreamShardIds.of(shard.name()),
+                shard.parent().map(StreamShardIds::of),
                 numbers.of(shard.firstLsn()),
                 shard.isOpen()
                         ? Optional.empty()
@@ -124,7 +124,7 @@ public final class DescribeStreamOperation {
         if (stream.stream().enabled()) {
             return stream.bounds().isEmpty() ? Status.ENABLING : Status.ENABLED;
         }
-        return stream.bounds().stream().anyMatch(ShardLine::isOpen)
+        return stream.bounds().stream().anyMatch(StreamShardLine::isOpen)
                 ? Status.DISABLING
                 : Status.DISABLED;
     }

@@ -11,9 +11,9 @@ import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.ShardEnded;
-import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
+import dev.stator.core.wire.StreamShardChoice;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.KeySchema;
@@ -40,7 +40,7 @@ public final class GetRecordsOperation {
 
     private final GetRecordsRequest request;
     private final OperationContext context;
-    private ShardIterator iterator;
+    private StreamShardIterator iterator;
 
     /** Whether the partition knows that the shard has ended. */
     private boolean hasEnded;
@@ -48,7 +48,7 @@ public final class GetRecordsOperation {
     private GetRecordsOperation(GetRecordsRequest request, OperationContext context) {
         this.request = request;
         this.context = context;
-        iterator = ShardIterator.decode(request.shardIterator());
+        iterator = StreamShardIterator.decode(request.shardIterator());
     }
 
     /** What the records are made by. */
@@ -94,7 +94,7 @@ public final class GetRecordsOperation {
         StreamLookup.find(
                 context,
                 iterator.stream(),
-                new ShardChoice.OfGroup(iterator.place().groupId()),
+                new StreamShardChoice.OfGroup(iterator.place().groupId()),
                 StreamLookup.NO_SUCH_STREAM,
                 found -> readStream(found.stream()));
     }
@@ -122,7 +122,7 @@ public final class GetRecordsOperation {
     }
 
     private void read(Source source) {
-        ShardIterator.Place place = iterator.place();
+        StreamShardIterator.Place place = iterator.place();
         if (place.afterLsn() >= source.untilLsn()) {
             context.answer(new GetRecordsResponse(List.of(), Optional.empty()));
             return;
@@ -154,7 +154,7 @@ public final class GetRecordsOperation {
 
     private void answer(ChangesRead page, Source source) {
         if (page.missingToLsn() > iterator.place().afterLsn() && iterator.isExact()) {
-            throw ShardIterator.trimmed();
+            throw StreamShardIterator.trimmed();
         }
         StreamRecords shard =
                 new StreamRecords(
@@ -188,7 +188,7 @@ public final class GetRecordsOperation {
 
     /** The shard may have more. */
     private void answer(List<StreamRecord> records, long readToLsn) {
-        ShardIterator next =
+        StreamShardIterator next =
                 iterator.next(readToLsn, !records.isEmpty(), context.arrivedAtMillis());
         context.answer(new GetRecordsResponse(records, Optional.of(next.encode())));
     }

@@ -11,10 +11,10 @@ import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.ShardEnded;
 import dev.stator.core.wire.PartitionResponse.ToReadChanges;
-import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
+import dev.stator.core.wire.StreamShardChoice;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -49,10 +49,11 @@ public final class GetShardIteratorOperation {
     public static void start(GetShardIteratorRequest request, OperationContext context) {
         GetShardIteratorOperation operation = new GetShardIteratorOperation(request, context);
         operation.checkMembers();
-        ShardChoice choice =
-                ShardIds.parse(request.shardId())
-                        .<ShardChoice>map(shard -> new ShardChoice.OfGroup(shard.groupId()))
-                        .orElse(ShardChoice.NONE);
+        StreamShardChoice choice =
+                StreamShardIds.parse(request.shardId())
+                        .<StreamShardChoice>map(
+                                shard -> new StreamShardChoice.OfGroup(shard.groupId()))
+                        .orElse(StreamShardChoice.NONE);
         StreamLookup.find(
                 context, operation.name, choice, StreamLookup.NO_SUCH_STREAM, operation::findShard);
     }
@@ -97,7 +98,7 @@ public final class GetShardIteratorOperation {
 
     private void findShard(StreamLookup.Found found) {
         StreamShard shard =
-                ShardIds.find(found.stream(), request.shardId())
+                StreamShardIds.find(found.stream(), request.shardId())
                         .orElseThrow(() ->
                                 new ApiException(
                                         new ApiError.ResourceNotFound(
@@ -114,10 +115,13 @@ public final class GetShardIteratorOperation {
         long since = shard.sinceLsn();
         switch (request.shardIteratorType()) {
             case TRIM_HORIZON ->
-                    answer(target, since, shard.parent().isEmpty() ? 0 : ShardIterator.SUCCESSOR);
+                    answer(
+                            target,
+                            since,
+                            shard.parent().isEmpty() ? 0 : StreamShardIterator.SUCCESSOR);
             case AT_TIMESTAMP -> answer(target, since, request.timestampMillis().orElseThrow());
             case AT_SEQUENCE_NUMBER, AFTER_SEQUENCE_NUMBER -> findNumber(target);
-            case LATEST -> findEnd(target, lsn -> answer(target, lsn, ShardIterator.EXACT));
+            case LATEST -> findEnd(target, lsn -> answer(target, lsn, StreamShardIterator.EXACT));
         }
     }
 
@@ -134,7 +138,7 @@ public final class GetShardIteratorOperation {
         }
         long after =
                 request.shardIteratorType() == ShardIteratorType.AT_SEQUENCE_NUMBER ? lsn - 1 : lsn;
-        Runnable accept = () -> answer(target, after, ShardIterator.EXACT);
+        Runnable accept = () -> answer(target, after, StreamShardIterator.EXACT);
         if (after >= shard.untilLsn()) {
             accept.run();
             return;
@@ -145,7 +149,7 @@ public final class GetShardIteratorOperation {
                 response -> {
                     switch (response) {
                         case ChangesRead page when page.missingToLsn() > after ->
-                                throw ShardIterator.trimmed();
+                                throw StreamShardIterator.trimmed();
                         case ChangesRead page
                                 when shard.isOpen()
                                         && page.readToLsn() <= after
@@ -213,15 +217,16 @@ public final class GetShardIteratorOperation {
 
     private void answer(Target target, long afterLsn, long sinceMillis) {
         StreamShard shard = target.shard();
-        ShardIterator.Place place =
-                new ShardIterator.Place(
+        StreamShardIterator.Place place =
+                new StreamShardIterator.Place(
                         shard.name().groupId(),
                         afterLsn,
                         shard.isLast() ? StreamBounds.OPEN : shard.untilLsn());
         SequenceNumbers numbers =
                 request.sequenceNumber().map(target.numbers()::from).orElse(target.numbers());
-        ShardIterator iterator =
-                new ShardIterator(name, place, numbers, sinceMillis, context.arrivedAtMillis());
+        StreamShardIterator iterator =
+                new StreamShardIterator(
+                        name, place, numbers, sinceMillis, context.arrivedAtMillis());
         context.answer(new GetShardIteratorResponse(iterator.encode()));
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.core.operations.streams;
 
-import dev.stator.core.wire.ShardName;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.XxHash64;
 import java.util.Locale;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * @param namedSinceMillis records from this time on have named numbers; {@link #ALWAYS} or {@link
  *     #NEVER}
  */
-record SequenceNumbers(ShardName shard, long namedSinceMillis) {
+record SequenceNumbers(StreamShardName shard, long namedSinceMillis) {
     static final long ALWAYS = 0;
     static final long NEVER = Long.MAX_VALUE;
 
@@ -44,7 +44,7 @@ record SequenceNumbers(ShardName shard, long namedSinceMillis) {
 
     /** Returns the numbers of a shard whose opening is not known, which are plain. */
     static SequenceNumbers plainOf(long groupId) {
-        return new SequenceNumbers(new ShardName(0, groupId), NEVER);
+        return new SequenceNumbers(new StreamShardName(0, groupId), NEVER);
     }
 
     /** Returns the numbers from a record on that was written at this time. */

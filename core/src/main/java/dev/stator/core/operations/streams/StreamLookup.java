@@ -5,10 +5,10 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
+import dev.stator.core.wire.StreamShardChoice;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import java.util.function.Consumer;
@@ -39,7 +39,7 @@ final class StreamLookup {
     static void find(
             OperationContext context,
             StreamName stream,
-            ShardChoice choice,
+            StreamShardChoice choice,
             String notFound,
             Consumer<Found> then) {
         Consumer<AdminResponse> answered = answered(context, notFound, then);

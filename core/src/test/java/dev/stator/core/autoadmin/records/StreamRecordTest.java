@@ -5,10 +5,10 @@ import static dev.stator.core.metadata.SampleTables.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.wire.ShardLine;
-import dev.stator.core.wire.ShardLine.Opening;
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamShardLine;
+import dev.stator.core.wire.StreamShardLine.Opening;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.StreamViewType;
@@ -58,7 +58,7 @@ class StreamRecordTest {
 
     @Test
     void aShardThatIsFirstHeardOfWithTheEndOfItsStreamIsOneOfItsOwn() {
-        ShardLine line = ended(STREAM, 9).bounds().getFirst();
+        StreamShardLine line = ended(STREAM, 9).bounds().getFirst();
         assertThat(line.openings()).containsExactly(new Opening(3, 100), new Opening(9, 500));
         assertThat(line.untilLsn()).isEqualTo(20);
     }
@@ -90,16 +90,18 @@ class StreamRecordTest {
         assertThat(split.openShard(0)).contains(open(15));
         assertThat(split.openShard(1)).contains(open(15));
         assertThat(split.openShard(2)).contains(open(4));
-        assertThat(split.bounds().get(1).origin()).contains(new ShardName(200, LOWER.value()));
+        assertThat(split.bounds().get(1).origin())
+                .contains(new StreamShardName(200, LOWER.value()));
         assertThat(StreamItems.decodeBounds(100, stored(split))).isEqualTo(split.bounds());
     }
 
     @Test
     void aSplitAddsNoShardToAStreamThatHasEnded() {
-        List<ShardLine> before = ended(STREAM, 9).bounds();
+        List<StreamShardLine> before = ended(STREAM, 9).bounds();
         StreamRecord split = ended(STREAM, 9).split(0, LOWER, 25, 600);
 
-        assertThat(split.bounds()).containsExactly(before.get(0), ShardLine.NONE, before.get(1));
+        assertThat(split.bounds())
+                .containsExactly(before.get(0), StreamShardLine.NONE, before.get(1));
         assertThat(StreamItems.decodeBounds(100, stored(split))).isEqualTo(split.bounds());
     }
 

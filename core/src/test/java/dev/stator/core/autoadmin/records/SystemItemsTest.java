@@ -3,8 +3,8 @@ package dev.stator.core.autoadmin.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
@@ -52,7 +52,7 @@ class SystemItemsTest {
                         .orElseThrow();
         StreamRecord later = rolledOver.streams().getFirst().since(2_500, table).orElseThrow();
         assertThat(later.bounds().getFirst().origin())
-                .contains(new ShardName(1_000, group.value()));
+                .contains(new StreamShardName(1_000, group.value()));
         for (TableRecord record :
                 List.of(
                         begun,

@@ -15,8 +15,8 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
-import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.Item;
 import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -162,10 +162,10 @@ class TableRecordsTest {
         return record -> {
             PlacementKey at = record.table().partitions().get(position).range().from().next();
             StreamRecord stream = record.streams().getFirst();
-            List<ShardLine> lines = new ArrayList<>(stream.bounds());
+            List<StreamShardLine> lines = new ArrayList<>(stream.bounds());
             lines.add(
                     position + 1,
-                    ShardLine.first(new StreamBounds("1", group, StreamBounds.OPEN), 3_000));
+                    StreamShardLine.first(new StreamBounds("1", group, StreamBounds.OPEN), 3_000));
             return record.withParts(split(record.table(), position, at, group), List.of())
                     .withStreams(List.of(stream.with(lines)));
         };

@@ -13,8 +13,8 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.ShardChoice;
 import dev.stator.core.wire.StreamName;
+import dev.stator.core.wire.StreamShardChoice;
 import dev.stator.model.table.StreamViewType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +83,7 @@ class StreamResourceTaskTest {
     }
 
     private AdminResponse shardsOf(StreamName stream) {
-        return world.ask(new AdminRequest.DescribeShards(ACCOUNT, stream, ShardChoice.NONE));
+        return world.ask(new AdminRequest.DescribeShards(ACCOUNT, stream, StreamShardChoice.NONE));
     }
 
     private void changeLeader() {

@@ -14,8 +14,8 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.StreamBounds;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.Item;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableSettings;
@@ -41,7 +41,7 @@ class StreamRetentionTest {
                             new TableSettings.Stream(false, StreamViewType.NEW_IMAGE, label),
                             1,
                             millis,
-                            List.of(ShardLine.first(new StreamBounds(label, 1, 2), 1)),
+                            List.of(StreamShardLine.first(new StreamBounds(label, 1, 2), 1)),
                             StreamResource.NONE));
         }
         world.store.drop(

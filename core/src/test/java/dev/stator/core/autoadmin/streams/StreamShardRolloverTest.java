@@ -16,12 +16,12 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage.EndShard;
-import dev.stator.core.wire.ShardLine;
-import dev.stator.core.wire.ShardLine.Opening;
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
+import dev.stator.core.wire.StreamShardLine;
+import dev.stator.core.wire.StreamShardLine.Opening;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
@@ -75,7 +75,7 @@ class StreamShardRolloverTest {
             PartitionDescriptor partition = stream.table().partitions().get(i);
             List<Long> ends =
                     world.partitions.ends.getOrDefault(new GroupId(partition.groupId()), List.of());
-            ShardLine line = stream.bounds().get(i);
+            StreamShardLine line = stream.bounds().get(i);
             assertThat(line.openings().stream().skip(1).map(Opening::sinceLsn))
                     .containsExactlyElementsOf(ends);
             assertThat(line.openings()).extracting(Opening::atMillis).isSorted();
@@ -94,7 +94,7 @@ class StreamShardRolloverTest {
 
         StreamDescriptor stream = described(world);
         assertThat(stream.shards()).hasSize(2 * partitions);
-        for (ShardLine line : stream.bounds()) {
+        for (StreamShardLine line : stream.bounds()) {
             assertThat(line.isOpen()).isTrue();
             assertThat(line.openings()).hasSize(2);
         }
@@ -261,15 +261,15 @@ class StreamShardRolloverTest {
 
     @Test
     void whatWasForgottenIsStillTheParent() {
-        ShardLine line =
-                new ShardLine(
+        StreamShardLine line =
+                new StreamShardLine(
                         Optional.empty(),
                         List.of(new Opening(5, 100), new Opening(9, 200), new Opening(12, 300)),
                         20);
-        ShardLine left = line.withoutEnded(7, 250);
+        StreamShardLine left = line.withoutEnded(7, 250);
 
         assertThat(left.openings()).containsExactly(new Opening(9, 200), new Opening(12, 300));
-        assertThat(left.origin()).contains(new ShardName(100, 7));
+        assertThat(left.origin()).contains(new StreamShardName(100, 7));
         assertThat(line.withoutEnded(7, 199)).isSameAs(line);
         assertThat(line.withoutEnded(7, 1_000).openings()).hasSize(1);
         assertThat(List.of(5L, 8L, 9L, 12L, 30L).stream().map(line::endAfter))

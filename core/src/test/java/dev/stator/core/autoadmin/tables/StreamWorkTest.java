@@ -21,10 +21,10 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage.DefineTable;
 import dev.stator.core.wire.IndexMessage.TableDefined;
-import dev.stator.core.wire.ShardLine;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
+import dev.stator.core.wire.StreamShardLine;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableDescriptor;
@@ -133,7 +133,7 @@ class StreamWorkTest {
         StreamDescriptor stream = described(new StreamName(TABLE, LABEL));
         assertThat(stream.stream().enabled()).isTrue();
         assertThat(stream.shards()).hasSameSizeAs(record().table().partitions());
-        assertThat(stream.bounds()).allMatch(ShardLine::isOpen);
+        assertThat(stream.bounds()).allMatch(StreamShardLine::isOpen);
         assertThat(stream.createdAtMillis()).isBetween(SmallWorld.WALL_MILLIS, world.wallMillis());
         world.run(LONG_ENOUGH_MILLIS);
         world.checkSettled();
@@ -200,7 +200,7 @@ class StreamWorkTest {
         done(enable());
         assertThat(names()).hasSize(2);
         assertThat(described(new StreamName(TABLE, LABEL)).bounds()).isEqualTo(first.bounds());
-        assertThat(described(names().getLast()).bounds()).allMatch(ShardLine::isOpen);
+        assertThat(described(names().getLast()).bounds()).allMatch(StreamShardLine::isOpen);
         world.checkSettled();
     }
 
@@ -248,7 +248,7 @@ class StreamWorkTest {
 
         StreamDescriptor dropped = described(new StreamName(TABLE, LABEL));
         assertThat(dropped.stream().enabled()).isFalse();
-        assertThat(dropped.bounds()).isNotEmpty().noneMatch(ShardLine::isOpen);
+        assertThat(dropped.bounds()).isNotEmpty().noneMatch(StreamShardLine::isOpen);
         assertThat(names())
                 .containsExactly(new StreamName(TABLE, LABEL), new StreamName(TABLE, LATER));
 
@@ -292,10 +292,12 @@ class StreamWorkTest {
         assertThat(world.store.table(ACCOUNT, TABLE)).isEmpty();
 
         StreamDescriptor dropped = described(new StreamName(TABLE, LABEL));
-        assertThat(dropped.bounds()).hasSameSizeAs(before.bounds()).noneMatch(ShardLine::isOpen);
+        assertThat(dropped.bounds())
+                .hasSameSizeAs(before.bounds())
+                .noneMatch(StreamShardLine::isOpen);
         assertThat(dropped.bounds().get(1))
                 .isEqualTo(
-                        new ShardLine(
+                        new StreamShardLine(
                                 Optional.empty(),
                                 before.bounds().get(1).openings(),
                                 StreamBounds.UNTOLD));

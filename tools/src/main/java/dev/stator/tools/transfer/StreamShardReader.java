@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Reads one shard page by page. An iterator expires during a long pause of the program, or of
  * whoever takes its output; the reader then finds its place again.
  */
-final class ShardReader {
+final class StreamShardReader {
     private final StreamCalls stream;
     private final String shardId;
     private final Consumer<String> notes;
@@ -29,7 +29,8 @@ final class ShardReader {
 
     private boolean isPassingOver;
 
-    ShardReader(StreamCalls stream, String shardId, Optional<Instant> since, Consumer<String> notes)
+    StreamShardReader(
+            StreamCalls stream, String shardId, Optional<Instant> since, Consumer<String> notes)
             throws InterruptedException, TransferException, RefusedException {
         this.stream = stream;
         this.shardId = shardId;

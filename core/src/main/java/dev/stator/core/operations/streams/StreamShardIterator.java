@@ -1,8 +1,8 @@
 package dev.stator.core.operations.streams;
 
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamName;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  *     may be missing, {@link #SUCCESSOR} where the reader may come from the shard before this one
  * @param issuedAtMillis since 1970
  */
-record ShardIterator(
+record StreamShardIterator(
         StreamName stream,
         Place place,
         SequenceNumbers numbers,
@@ -94,7 +94,7 @@ record ShardIterator(
      *
      * @throws ApiException (validation) if it is none
      */
-    static ShardIterator decode(String text) {
+    static StreamShardIterator decode(String text) {
         try {
             byte[] bytes = Base64.getDecoder().decode(text);
             int end = bytes.length - HASH_BYTES;
@@ -118,10 +118,10 @@ record ShardIterator(
                     version < VERSION_WITH_NUMBERS
                             ? SequenceNumbers.plainOf(place.groupId())
                             : new SequenceNumbers(
-                                    new ShardName(reader.readVarint(), place.groupId()),
+                                    new StreamShardName(reader.readVarint(), place.groupId()),
                                     reader.readVarint());
-            ShardIterator iterator =
-                    new ShardIterator(
+            StreamShardIterator iterator =
+                    new StreamShardIterator(
                             stream, place, numbers, reader.readZigzag(), reader.readVarint());
             reader.expectEnd();
             if (iterator.place.afterLsn() < 0) {
@@ -156,20 +156,20 @@ record ShardIterator(
     }
 
     /** Where to go on after a page. */
-    ShardIterator next(long readToLsn, boolean hasFound, long nowMillis) {
-        return new ShardIterator(
+    StreamShardIterator next(long readToLsn, boolean hasFound, long nowMillis) {
+        return new StreamShardIterator(
                 stream, place.after(readToLsn), numbers, hasFound ? EXACT : sinceMillis, nowMillis);
     }
 
     /** The same where it is known now that the shard has ended, and another one goes on from it. */
-    ShardIterator endingAt(long untilLsn) {
+    StreamShardIterator endingAt(long untilLsn) {
         Place ending = new Place(place.groupId(), place.afterLsn(), untilLsn);
-        return new ShardIterator(stream, ending, numbers, sinceMillis, issuedAtMillis);
+        return new StreamShardIterator(stream, ending, numbers, sinceMillis, issuedAtMillis);
     }
 
     /** Returns the same for a reader that is given a record of this time. */
-    ShardIterator fromRecordAt(long timestampMicros) {
-        return new ShardIterator(
+    StreamShardIterator fromRecordAt(long timestampMicros) {
+        return new StreamShardIterator(
                 stream, place, numbers.fromRecordAt(timestampMicros), sinceMillis, issuedAtMillis);
     }
 

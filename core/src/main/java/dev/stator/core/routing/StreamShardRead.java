@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *            back-off
  * </pre>
  */
-final class ShardRead implements Question, ReplicaCaller {
+final class StreamShardRead implements Question, ReplicaCaller {
     /**
      * A node that has been silent for as long is not waited for. An exact reader goes on within the
      * 15 minutes in which its iterator is valid, or has to begin anew.
@@ -77,7 +77,7 @@ final class ShardRead implements Question, ReplicaCaller {
     private boolean ended;
     private long deadlineNanos;
 
-    ShardRead(
+    StreamShardRead(
             RouterCore core,
             PartitionDescriptor partition,
             ReadChanges request,

@@ -3,12 +3,12 @@ package dev.stator.core.operations.streams;
 import static dev.stator.core.metadata.SampleTables.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.ShardChoice;
-import dev.stator.core.wire.ShardLine;
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamShard;
+import dev.stator.core.wire.StreamShardChoice;
+import dev.stator.core.wire.StreamShardLine;
+import dev.stator.core.wire.StreamShardName;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableSettings;
 import java.util.ArrayList;
@@ -19,17 +19,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stream that is narrowed to a choice of shards gives the page that the whole one gives. */
-class ShardIdsTest {
+class StreamShardIdsTest {
     private static final int PAGE = 10;
 
     /** Of 300 partitions with up to three shards each; that of the last one alone is open. */
     private static final StreamDescriptor WHOLE = stream();
 
     private static StreamDescriptor stream() {
-        List<ShardLine> lines = new ArrayList<>();
+        List<StreamShardLine> lines = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             long untilLsn = i == 299 ? StreamBounds.OPEN : 99;
-            ShardLine line = ShardLine.first(new StreamBounds("1", 1, untilLsn), 1_000);
+            StreamShardLine line = StreamShardLine.first(new StreamBounds("1", 1, untilLsn), 1_000);
             for (int later = 1; later <= i % 3; later++) {
                 line =
                         line.with(
@@ -43,8 +43,8 @@ class ShardIdsTest {
     }
 
     private static List<StreamShard> page(StreamDescriptor stream, String after) {
-        return ShardIds.ordered(stream).stream()
-                .filter(shard -> ShardIds.of(shard.name()).compareTo(after) > 0)
+        return StreamShardIds.ordered(stream).stream()
+                .filter(shard -> StreamShardIds.of(shard.name()).compareTo(after) > 0)
                 .limit(PAGE)
                 .toList();
     }
@@ -65,24 +65,28 @@ class ShardIdsTest {
     void aPageBeginsBehindAnyText(String after) {
         StreamDescriptor narrowed =
                 WHOLE.narrowedTo(
-                        new ShardChoice.First(PAGE, ShardIds.floor(after), Optional.empty()));
+                        new StreamShardChoice.First(
+                                PAGE, StreamShardIds.floor(after), Optional.empty()));
 
         assertThat(page(narrowed, after)).isEqualTo(page(WHOLE, after));
         assertThat(narrowed.bounds())
                 .hasSizeLessThanOrEqualTo(PAGE + 1)
-                .anyMatch(ShardLine::isOpen);
+                .anyMatch(StreamShardLine::isOpen);
     }
 
     @Test
     void aShardAndItsChildrenAreFoundByItsId() {
         String id = "shardId-00000000000000001000-000002c0";
-        ShardName name = ShardIds.parse(id).orElseThrow();
+        StreamShardName name = StreamShardIds.parse(id).orElseThrow();
 
-        StreamDescriptor one = WHOLE.narrowedTo(new ShardChoice.OfGroup(name.groupId()));
+        StreamDescriptor one = WHOLE.narrowedTo(new StreamShardChoice.OfGroup(name.groupId()));
         StreamDescriptor children =
-                WHOLE.narrowedTo(new ShardChoice.First(PAGE, Optional.empty(), Optional.of(name)));
+                WHOLE.narrowedTo(
+                        new StreamShardChoice.First(PAGE, Optional.empty(), Optional.of(name)));
 
-        assertThat(ShardIds.find(one, id)).isPresent().isEqualTo(ShardIds.find(WHOLE, id));
+        assertThat(StreamShardIds.find(one, id))
+                .isPresent()
+                .isEqualTo(StreamShardIds.find(WHOLE, id));
         assertThat(one.bounds()).hasSize(2);
         assertThat(children).isEqualTo(one);
     }

@@ -4,12 +4,12 @@ import dev.stator.replication.GroupId;
 import java.util.Optional;
 
 /** The shards of a stream that a request is about. */
-public sealed interface ShardChoice {
+public sealed interface StreamShardChoice {
     /** Of no partition: no table has the system group. */
-    ShardChoice NONE = new OfGroup(GroupId.SYSTEM.value());
+    StreamShardChoice NONE = new OfGroup(GroupId.SYSTEM.value());
 
     /** Those of one partition. */
-    record OfGroup(long groupId) implements ShardChoice {}
+    record OfGroup(long groupId) implements StreamShardChoice {}
 
     /**
      * The first ones in the order of their ids.
@@ -17,6 +17,6 @@ public sealed interface ShardChoice {
      * @param after those behind this one
      * @param parent those that go on from this one
      */
-    record First(int count, Optional<ShardName> after, Optional<ShardName> parent)
-            implements ShardChoice {}
+    record First(int count, Optional<StreamShardName> after, Optional<StreamShardName> parent)
+            implements StreamShardChoice {}
 }

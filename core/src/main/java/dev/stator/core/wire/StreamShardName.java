@@ -8,10 +8,10 @@ import java.util.Comparator;
  * @param openedAtMillis since 1970
  * @param groupId of the partition that it is of
  */
-public record ShardName(long openedAtMillis, long groupId) {
+public record StreamShardName(long openedAtMillis, long groupId) {
     /** The order of the ids of shards, in which none comes before its parent. */
-    public static final Comparator<ShardName> ORDER =
-            Comparator.comparingLong(ShardName::openedAtMillis)
+    public static final Comparator<StreamShardName> ORDER =
+            Comparator.comparingLong(StreamShardName::openedAtMillis)
                     .thenComparingLong(name -> inId(name.groupId()));
 
     /** As much of a group as the id of a shard holds. */

@@ -1,8 +1,8 @@
 package dev.stator.core.operations.streams;
 
-import dev.stator.core.wire.ShardName;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamShard;
+import dev.stator.core.wire.StreamShardName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -12,27 +12,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The ids of shards: when each was opened, and the replication group of its partition. */
-final class ShardIds {
+final class StreamShardIds {
     private static final Pattern ID = Pattern.compile("shardId-00([0-9]{18})-([0-9a-f]{8})");
     private static final int HEX = 16;
 
-    private ShardIds() {}
+    private StreamShardIds() {}
 
-    static String of(ShardName shard) {
+    static String of(StreamShardName shard) {
         return String.format(
                 Locale.ROOT, "shardId-%020d-%08x", shard.openedAtMillis(), group(shard));
     }
 
-    private static long group(ShardName shard) {
-        return ShardName.inId(shard.groupId());
+    private static long group(StreamShardName shard) {
+        return StreamShardName.inId(shard.groupId());
     }
 
     /** Empty where no shard has such an id. */
-    static Optional<ShardName> parse(String shardId) {
+    static Optional<StreamShardName> parse(String shardId) {
         Matcher id = ID.matcher(shardId);
         return id.matches()
                 ? Optional.of(
-                        new ShardName(
+                        new StreamShardName(
                                 Long.parseLong(id.group(1)), Long.parseLong(id.group(2), HEX)))
                 : Optional.empty();
     }
@@ -42,20 +42,20 @@ final class ShardIds {
      *
      * @return empty where the text comes before all ids
      */
-    static Optional<ShardName> floor(String text) {
+    static Optional<StreamShardName> floor(String text) {
         return parse(text)
                 .or(() -> {
                     long millis =
                             greatest(
                                     Long.MAX_VALUE,
-                                    at -> of(new ShardName(at, 0)).compareTo(text) <= 0);
+                                    at -> of(new StreamShardName(at, 0)).compareTo(text) <= 0);
                     long group =
                             greatest(
-                                    ShardName.inId(-1),
-                                    at -> of(new ShardName(millis, at)).compareTo(text) <= 0);
+                                    StreamShardName.inId(-1),
+                                    at -> of(new StreamShardName(millis, at)).compareTo(text) <= 0);
                     return millis < 0
                             ? Optional.empty()
-                            : Optional.of(new ShardName(millis, group));
+                            : Optional.of(new StreamShardName(millis, group));
                 });
     }
 
@@ -78,7 +78,7 @@ final class ShardIds {
     /** The shards in the order of their ids, in which none comes before its parent. */
     static List<StreamShard> ordered(StreamDescriptor stream) {
         return stream.shards().stream()
-                .sorted(Comparator.comparing(StreamShard::name, ShardName.ORDER))
+                .sorted(Comparator.comparing(StreamShard::name, StreamShardName.ORDER))
                 .toList();
     }
 }

@@ -14,10 +14,11 @@ import java.util.Optional;
  * @param openings in their order; none where the partition was split off after the stream had ended
  * @param untilLsn where the last shard ends; as in {@link StreamBounds}
  */
-public record ShardLine(Optional<ShardName> origin, List<Opening> openings, long untilLsn) {
-    public static final ShardLine NONE = new ShardLine(Optional.empty(), List.of(), 0);
+public record StreamShardLine(
+        Optional<StreamShardName> origin, List<Opening> openings, long untilLsn) {
+    public static final StreamShardLine NONE = new StreamShardLine(Optional.empty(), List.of(), 0);
 
-    public ShardLine {
+    public StreamShardLine {
         openings = List.copyOf(openings);
         if (openings.isEmpty() && untilLsn != 0) {
             throw new IllegalArgumentException("a line without a shard");
@@ -33,8 +34,8 @@ public record ShardLine(Optional<ShardName> origin, List<Opening> openings, long
     public record Opening(long sinceLsn, long atMillis) {}
 
     /** The first shard of a partition, as that tells it. */
-    public static ShardLine first(StreamBounds told, long atMillis) {
-        return new ShardLine(
+    public static StreamShardLine first(StreamBounds told, long atMillis) {
+        return new StreamShardLine(
                 Optional.empty(), List.of(new Opening(told.sinceLsn(), atMillis)), told.untilLsn());
     }
 
@@ -53,19 +54,19 @@ public record ShardLine(Optional<ShardName> origin, List<Opening> openings, long
     }
 
     /** What is known once the partition tells of its last shard: it may be a new one. */
-    public ShardLine with(StreamBounds told, long nowMillis) {
+    public StreamShardLine with(StreamBounds told, long nowMillis) {
         List<Opening> all = new ArrayList<>(openings);
         if (told.sinceLsn() > last().sinceLsn()) {
             all.add(new Opening(told.sinceLsn(), Math.max(nowMillis, last().atMillis() + 1)));
         }
-        return new ShardLine(origin, all, told.untilLsn());
+        return new StreamShardLine(origin, all, told.untilLsn());
     }
 
     /** The line of a child, where this one's last shard began with the split. */
-    public ShardLine branch(long parentGroupId) {
+    public StreamShardLine branch(long parentGroupId) {
         Opening ended = openings.get(openings.size() - 2);
-        return new ShardLine(
-                Optional.of(new ShardName(ended.atMillis(), parentGroupId)),
+        return new StreamShardLine(
+                Optional.of(new StreamShardName(ended.atMillis(), parentGroupId)),
                 List.of(last()),
                 untilLsn);
     }
@@ -73,15 +74,16 @@ public record ShardLine(Optional<ShardName> origin, List<Opening> openings, long
     /**
      * The same without the shards that ended at this time, in milliseconds since 1970, or before.
      */
-    public ShardLine withoutEnded(long groupId, long atMillis) {
+    public StreamShardLine withoutEnded(long groupId, long atMillis) {
         int ended = 0;
         while (ended + 1 < openings.size() && openings.get(ended + 1).atMillis() <= atMillis) {
             ended++;
         }
         return ended == 0
                 ? this
-                : new ShardLine(
-                        Optional.of(new ShardName(openings.get(ended - 1).atMillis(), groupId)),
+                : new StreamShardLine(
+                        Optional.of(
+                                new StreamShardName(openings.get(ended - 1).atMillis(), groupId)),
                         openings.subList(ended, openings.size()),
                         untilLsn);
     }
@@ -98,11 +100,11 @@ public record ShardLine(Optional<ShardName> origin, List<Opening> openings, long
 
     List<StreamShard> shardsOf(PartitionDescriptor partition) {
         List<StreamShard> shards = new ArrayList<>(openings.size());
-        Optional<ShardName> parent = origin;
+        Optional<StreamShardName> parent = origin;
         for (int i = 0; i < openings.size(); i++) {
             Opening opening = openings.get(i);
             boolean isLast = i + 1 == openings.size();
-            ShardName name = new ShardName(opening.atMillis(), partition.groupId());
+            StreamShardName name = new StreamShardName(opening.atMillis(), partition.groupId());
             shards.add(
                     new StreamShard(
                             name,
