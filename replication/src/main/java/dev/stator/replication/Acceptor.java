@@ -574,6 +574,11 @@ final class Acceptor {
         long toLsn = Math.min(storeLost ? trimLsn : Math.min(trimLsn, flushedLsn), committedLsn);
         long releasedLsn = toLsn > log.baseLsn() ? port.cuts(toLsn) : toLsn;
         if (releasedLsn > log.baseLsn()) {
+            Invariants.check(
+                    releasedLsn <= committedLsn && (storeLost || releasedLsn <= flushedLsn),
+                    "a log is cut only below what is committed, and what its store has flushed",
+                    releasedLsn,
+                    flushedLsn);
             log.trimTo(releasedLsn);
         }
     }

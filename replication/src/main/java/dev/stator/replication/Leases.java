@@ -89,7 +89,7 @@ public final class Leases {
     }
 
     /** Whether any run of a node has been heard within a lease. */
-    boolean hears(NodeId peer, long nowNanos) {
+    public boolean hears(NodeId peer, long nowNanos) {
         PeerLink link = links.get(peer);
         return link != null && link.heardWithin(timing.leaseNanos(), nowNanos);
     }

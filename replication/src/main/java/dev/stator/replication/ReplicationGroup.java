@@ -245,6 +245,12 @@ public final class ReplicationGroup {
         return leadership != null && leadership.isFirstUpToDate(nowNanos);
     }
 
+    /** Whether this replica leads, and hears another member that could. */
+    public boolean hasSuccessor(long nowNanos) {
+        return leadership != null
+                && leadership.successors(plan.inTurn(members()), nowNanos).size() > 1;
+    }
+
     /** Takes no more proposals, and resigns once those under way are committed. */
     public void handOver(long nowNanos) {
         if (leadership != null) {

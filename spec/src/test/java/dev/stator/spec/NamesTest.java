@@ -44,6 +44,7 @@ class NamesTest {
                     "Reconfiguration",
                     "Refilling",
                     "Copying",
+                    "Repairing",
                     "Splitting",
                     "Transactions",
                     "Metadata",

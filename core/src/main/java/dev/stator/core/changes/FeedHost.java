@@ -66,11 +66,11 @@ public interface FeedHost {
 
     /**
      * Reads values of the store in the order of their keys, as {@link
-     * dev.stator.core.partition.PartitionHost#scan} does.
+     * dev.stator.core.partition.PartitionHost#scan} does. At damage it waits for the repair.
      */
     void scan(StoreRange range, Collector collector, ScanEnd end);
 
-    /** The store has given a value that nobody can have written. */
+    /** The store has given a value that cannot be decoded; to be reported. */
     void corrupt(byte[] key, String detail);
 
     /** Has change records removed, those up to an LSN, if the log takes it. */

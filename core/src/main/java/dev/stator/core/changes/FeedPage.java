@@ -27,6 +27,9 @@ abstract class FeedPage implements Collector {
 
     abstract void add(byte[] key, byte[] value);
 
+    /** Whether the page goes on behind a row that cannot be decoded. */
+    abstract boolean skipsUndecodable();
+
     @Override
     public boolean collect(byte[] key, byte[] value) {
         try {
@@ -34,7 +37,7 @@ abstract class FeedPage implements Collector {
         } catch (MalformedEncodingException e) {
             corruptKey = key;
             corruptDetail = String.valueOf(e.getMessage());
-            return false;
+            return skipsUndecodable();
         }
         count(value.length);
         return !full();
@@ -43,7 +46,7 @@ abstract class FeedPage implements Collector {
     /**
      * Fills it from the store.
      *
-     * @param sound not called where the store is damaged: the host takes the content away then
+     * @param sound not called where the page ends at a row that cannot be decoded
      */
     void read(FeedHost host, StoreRange range, Runnable sound) {
         host.scan(
@@ -52,15 +55,16 @@ abstract class FeedPage implements Collector {
                 new ScanEnd() {
                     @Override
                     public void done() {
-                        if (corruptKey == null) {
-                            sound.run();
-                        } else {
+                        if (corruptKey != null) {
                             host.corrupt(corruptKey, corruptDetail);
+                        }
+                        if (corruptKey == null || skipsUndecodable()) {
+                            sound.run();
                         }
                     }
 
                     @Override
-                    public void damaged() {}
+                    public void damaged() {} // The host waits for the repair, and reads on.
                 });
     }
 }

@@ -26,6 +26,12 @@ final class ItemPage extends FeedPage {
         return found;
     }
 
+    /** Such an item is reported, and gets no entry; the other items get theirs. */
+    @Override
+    boolean skipsUndecodable() {
+        return true;
+    }
+
     @Override
     void add(byte[] key, byte[] value) {
         StoredItem item = StoredItem.parse(value);

@@ -52,6 +52,12 @@ final class RecordPage extends FeedPage {
         lsn = full() ? lsn : toLsn;
     }
 
+    /** The index would lack a change for good. */
+    @Override
+    boolean skipsUndecodable() {
+        return false;
+    }
+
     @Override
     void add(byte[] key, byte[] value) {
         take(ChangeRecord.read(key, value));

@@ -93,8 +93,11 @@ final class Census {
         /** Where the entries of its table's local secondary indexes are, by name. */
         SequencedMap<String, StoreRange> localIndexes();
 
-        /** The store holds what nobody can have written. */
+        /** The store cannot read some of its rows. */
         void damaged(String detail);
+
+        /** A value cannot be decoded. */
+        void corrupt(byte[] key, String detail);
     }
 
     private record Counted(GroupContents contents, long upToLsn) {}
@@ -145,11 +148,8 @@ final class Census {
                 end();
                 return;
             }
-            String damage = page.damage;
-            if (damage != null) {
-                end();
-                subject.damaged(damage);
-                return;
+            if (page.corruptKey != null) {
+                subject.corrupt(page.corruptKey, page.corruptDetail);
             }
             present = present.plus(page.contents);
             PlacementKey key = middle.key;
@@ -226,7 +226,8 @@ final class Census {
         private Contents contents = Contents.NONE;
         private long bytes;
         private byte[] lastKey = NO_KEY;
-        private @Nullable String damage;
+        private byte @Nullable [] corruptKey;
+        private String corruptDetail = "";
         private final @Nullable Middle middle;
 
         Page(@Nullable Middle middle) {
@@ -242,8 +243,9 @@ final class Census {
                     middle.pass(key, sizeBytes);
                 }
             } catch (MalformedEncodingException e) {
-                damage = String.valueOf(e.getMessage());
-                return false;
+                contents = contents.plusOne(value.length);
+                corruptKey = key;
+                corruptDetail = String.valueOf(e.getMessage());
             }
             bytes += key.length + value.length;
             lastKey = key;

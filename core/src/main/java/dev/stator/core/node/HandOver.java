@@ -111,14 +111,17 @@ final class HandOver {
     }
 
     /**
-     * Takes the shard's turn where it is named as the first successor.
+     * Takes the shard's turn where it is named as the first successor. A damaged replica passes it
+     * on, unless only the leader that has resigned would be left.
      *
      * @return whether the replica is to campaign now
      */
     boolean succeeds(HostedReplica replica, GroupMessage.HandedOver handedOver) {
+        boolean passesOn = replica.storage().isDamaged() && handedOver.successors().size() > 2;
         boolean wantsToLead =
                 mayCampaign()
                         && behindNanos() < timing.leaseNanos()
+                        && !passesOn
                         && !isBetterLedElsewhere(replica);
         boolean succeeds =
                 handedOver.isFor(shard.address().node())

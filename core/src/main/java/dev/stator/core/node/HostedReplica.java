@@ -344,7 +344,7 @@ final class HostedReplica
 
     @Override
     public void logStarted() {
-        storage.giveContentUp();
+        storage.giveUpForLog();
         shard.joined(this);
     }
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * where it goes on from exactly what is here, or begins anew; the first one voids what the store
  * holds. The replica's acceptor goes on all the while: what it has promised and accepted is in the
  * log, not in the store.
+ *
+ * <p>A replica with items says so in its answer to the offer. The sender then reads all of its own
+ * copy before it sends the first chunk.
  */
 final class IncomingSnapshot {
     private final StorageShard shard;
@@ -49,6 +52,9 @@ final class IncomingSnapshot {
         private int begun;
         private int written;
         private long heardAtNanos;
+
+        /** The sender was told that the replica has items to give up. */
+        private boolean knowsOfItems;
 
         Transfer(Address sender, long id, long nowNanos) {
             this.heardAtNanos = nowNanos;
@@ -84,8 +90,14 @@ final class IncomingSnapshot {
                 && !completing
                 && !lacksRoom()
                 && replica.storage().isHelpedBy(offer.lsn())) {
-            transfer = new Transfer(from, offer.snapshotId(), shard.nowNanos());
-            send(from, new SnapshotWanted(replica.id(), offer.snapshotId(), cursor()));
+            Transfer offered = new Transfer(from, offer.snapshotId(), shard.nowNanos());
+            transfer = offered;
+            offered.knowsOfItems = replica.storage().hasItems();
+            SnapshotCursor held =
+                    offered.knowsOfItems
+                            ? SnapshotCursor.startOver(replica.partition().committedLsn())
+                            : cursor();
+            send(from, new SnapshotWanted(replica.id(), offer.snapshotId(), held));
         }
     }
 
@@ -151,7 +163,7 @@ final class IncomingSnapshot {
             send(of.sender, new SnapshotMessage.SnapshotRefused(replica.id(), of.id));
             return;
         }
-        SnapshotWriter to = writerFor(chunk);
+        SnapshotWriter to = writerFor(of, chunk);
         if (to == null) {
             transfer = null;
             return;
@@ -170,15 +182,17 @@ final class IncomingSnapshot {
     }
 
     /** Null where the chunk is of no use here. */
-    private @Nullable SnapshotWriter writerFor(SnapshotChunk chunk) {
+    private @Nullable SnapshotWriter writerFor(Transfer of, SnapshotChunk chunk) {
         SnapshotCursor from = chunk.span().map(Span::from).orElse(SnapshotCursor.START);
         if (chunk.index() == 0 && from.isStart()) {
-            if (!replica.storage().isHelpedBy(chunk.lsn())) {
+            boolean isUnchecked =
+                    replica.storage().hasItems() && chunk.span().isPresent() && !of.knowsOfItems;
+            if (isUnchecked || !replica.storage().isHelpedBy(chunk.lsn())) {
                 return null;
             }
             endWriter();
             stored = SnapshotCursor.START;
-            replica.storage().loseItems();
+            replica.storage().giveUpForSnapshot(chunk.lsn());
         } else if (!from.equals(cursor())) {
             return null;
         }

@@ -375,7 +375,7 @@ final class IndexMaintenance implements FeedHost {
 
     @Override
     public void scan(StoreRange range, Collector collector, ScanEnd end) {
-        replica.storage().scan(range.from(), range.to(), true, collector, end);
+        new PatientScan(replica.storage(), range, collector, end).read();
     }
 
     @Override

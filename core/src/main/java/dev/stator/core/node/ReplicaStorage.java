@@ -25,6 +25,7 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * them, with the node's store. That of a log replica is void.
  */
 final class ReplicaStorage implements PartitionHost, Census.Subject {
+    /** Of the values that cannot be decoded, one is reported in this time. */
+    private static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final StorageShard shard;
     private final HostedReplica replica;
 
@@ -57,13 +62,13 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
 
     private Heat heat;
 
-    private boolean isDamaged;
+    private long reportAtNanos;
 
     /** Whether the change log was given entries of the group in this run of the node. */
     private boolean hasLogged;
 
-    /** What was found in the midst of the present event; until it is settled no entry is taken. */
-    private @Nullable Defect defect;
+    /** Why the replica stops once the present event is done; until then no entry is taken. */
+    private @Nullable String defect;
 
     /**
      * @param replica which has its descriptor and its group already
@@ -73,6 +78,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         this.replica = replica;
         this.descriptor = replica.descriptor();
         this.group = replica.group();
+        this.reportAtNanos = shard.nowNanos();
         this.heat = new Heat(descriptor, shard.nowNanos());
         boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
         Partition found = isWhole ? partitionAt(position) : null;
@@ -128,7 +134,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     }
 
     boolean isDamaged() {
-        return isDamaged;
+        return shard.snapshots().repairs().isDamaged(replica);
     }
 
     SplitMessage.Verdict heat() {
@@ -181,12 +187,17 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
             effects = partition.apply(entry);
         } catch (UnappliableEntryException e) {
             shard.port().applyFailed(id(), e);
-            note(new Defect("entry " + entry + " cannot be applied: " + e.getMessage(), false));
+            defect = "entry " + entry + " cannot be applied: " + e.getMessage();
+            shard.onDefect(this);
             return;
         }
         StoreBatch batch = fitted.apply(effects);
         freshness.committed(entry.lsn(), entry.ballot());
         shard.port().applyToStore(batch);
+        Repair repair = shard.snapshots().repairs().of(replica);
+        if (repair != null) {
+            repair.onTaken(batch);
+        }
         hasLogged |= batch.logged().isPresent();
         shard.snapshots().pace().onCommitted(id(), entry.lsn(), shard.nowNanos());
         Urgency urgency = partition.urgency();
@@ -239,7 +250,6 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
             return false;
         }
         isVoid = false;
-        isDamaged = false;
         partition = new Partition(descriptor, this, shard.itemCache(id()), lsn, encodedState);
         PartitionState state = PartitionState.decode(encodedState);
         holds(lsn, state.appliedBallot());
@@ -249,36 +259,44 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         return true;
     }
 
-    /** Acts on what was found in the event that is done now. */
+    /** Stops the replica for what was found in the event that is done now. */
     void settleDefect() {
-        Defect found = defect;
+        String found = defect;
         defect = null;
-        if (found == null || replica.stopped()) {
-            return;
-        }
-        if (found.inStore()) {
-            giveContentUp();
-            shard.port().flushStore(() -> {});
-        } else {
+        if (found != null && !replica.stopped()) {
             replica.stop();
+            shard.port().replicaStopped(descriptor.group(), found);
         }
-        shard.port().replicaStopped(descriptor.group(), found.reason());
     }
 
     /**
-     * Gives the store's content up, there too, so that it is not taken for whole after a restart.
-     * The leader is told, and sends a snapshot; the log goes on promising.
+     * The replica goes on as a log replica. Its items are void in the store too, so that they are
+     * not taken for whole after a restart.
      */
-    void giveContentUp() {
-        group.resign(shard.nowNanos());
+    void giveUpForLog() {
+        Invariants.check(
+                isVoid || partition.committedLsn() < group.committedLsn(),
+                "a log replica gives up only items that its log cannot bring up to date",
+                partition.committedLsn(),
+                group.committedLsn());
         shard.snapshots().receiver().forget(id());
-        markVoid();
         loseItems();
+        markVoid();
         shard.wake(replica);
     }
 
+    /** The first chunk of a snapshot is about to take the place of the items. */
+    void giveUpForSnapshot(long snapshotLsn) {
+        Invariants.check(
+                isVoid || snapshotLsn > partition.committedLsn(),
+                "items are given up only for newer ones",
+                snapshotLsn,
+                partition.committedLsn());
+        loseItems();
+    }
+
     /** The change log outlasts the items: it is told up to where it has everything. */
-    void loseItems() {
+    private void loseItems() {
         isVoid = true;
         shard.splits().forget(replica);
         partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
@@ -287,14 +305,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     }
 
     private void markVoid() {
-        shard.port().applyToStore(StorePosition.voiding(id()));
-    }
-
-    /** The node's whole store is lost, whatever this replica had there. */
-    void storeLost() {
-        if (!replica.stopped()) {
-            giveContentUp();
-        }
+        shard.tenants().markVoid(id());
     }
 
     // ---- PartitionHost
@@ -453,7 +464,25 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
 
     @Override
     public void corrupt(byte[] key, String detail) {
-        damaged(detail);
+        if (shard.nowNanos() - reportAtNanos >= 0) {
+            reportAtNanos = shard.nowNanos() + REPORT_EVERY_NANOS;
+            shard.port().undecodable(id(), key, detail);
+        }
+        if (StoreKey.isRow(key)) {
+            damaged(detail); // A leader needs its group's rows, and another one may decode them.
+        }
+    }
+
+    @Override
+    public void retryLater(Runnable again) {
+        Ballot ballot = group.leaderBallot();
+        shard.snapshots()
+                .repairs()
+                .retryLater(() -> {
+                    if (group.leads() && group.leaderBallot().equals(ballot)) {
+                        again.run();
+                    }
+                });
     }
 
     @Override
@@ -461,23 +490,9 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         shard.port().evaluationFailed(descriptor.group(), cause);
     }
 
-    /**
-     * Gives up the store's content once the present event is done: the one who found the damage is
-     * in the middle of something. Nothing new where it is given up already.
-     */
     @Override
     public void damaged(String detail) {
-        if (!isVoid) {
-            isDamaged = true;
-            note(new Defect("damaged content in the store: " + detail, true));
-        }
-    }
-
-    private void note(Defect found) {
-        if (defect == null) {
-            defect = found;
-            shard.onDefect(this);
-        }
+        shard.snapshots().repairs().met(replica, detail);
     }
 
     // ---- Census.Subject

@@ -5,6 +5,7 @@ import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Envelope;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -36,6 +37,27 @@ public interface ShardPort {
      * applied in order.
      */
     void applyToStore(StoreBatch batch);
+
+    /** Applies a batch that replaces a damaged range, and repeats the group's last position. */
+    default void repairStore(StoreBatch batch) {
+        applyToStore(batch);
+    }
+
+    /** The keys that the store is known to be unable to read, until a range delete covers them. */
+    default StoreRanges damage() {
+        return StoreRanges.NONE;
+    }
+
+    /** Whether the store has met a damaged file, and does not know yet which keys it has lost. */
+    default boolean storeIsBeingSalvaged() {
+        return false;
+    }
+
+    /**
+     * No replica of this shard has any of these keys, after the batches given so far. Said soon
+     * after the start, and of each later state of the damage. What all shards disown is forgotten.
+     */
+    default void disownDamage(StoreRanges damage) {}
 
     /** Reads one value of the store; null where there is none. */
     void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged);
@@ -227,9 +249,14 @@ public interface ShardPort {
     /** The same of a committed entry that could not be applied; its replica stops. */
     void applyFailed(GroupId group, RuntimeException cause);
 
-    /**
-     * A replica has stopped because it cannot go on, or has given up its damaged content until a
-     * snapshot replaces it; the others carry the group.
-     */
+    /** A replica has damage, and refuses these keys until they are repaired; to be reported. */
+    default void damageFound(GroupId group, String detail) {}
+
+    default void damageRepaired(GroupId group) {}
+
+    /** A value passes its checksum and cannot be decoded; to be reported. */
+    default void undecodable(GroupId group, byte[] key, String detail) {}
+
+    /** A replica has stopped because it cannot go on; the others carry the group. */
     void replicaStopped(GroupId group, String reason);
 }

@@ -68,7 +68,7 @@ final class SnapshotReceiver {
             if (orphan.tableId() == other.tableId()
                     && orphan.range().intersect(other.range()).isPresent()
                     && found.remove(orphan.group()) != null) {
-                shard.port().applyToStore(StorePosition.voiding(orphan.group()));
+                shard.tenants().markVoid(orphan.group());
             }
         }
     }
@@ -84,13 +84,17 @@ final class SnapshotReceiver {
         if ((replica.stopped() || !cursor.isStart())
                 && replica.descriptorAt(cursor.state()).range().contains(key)) {
             forget(replica.id());
-            shard.port().applyToStore(StorePosition.voiding(replica.id()));
+            shard.tenants().markVoid(replica.id());
         }
     }
 
     /** Whether the store has a part of a snapshot of a group that has no replica here. */
     boolean keepsPartOf(GroupId group) {
         return orphans.containsKey(group);
+    }
+
+    boolean hasOrphans() {
+        return !orphans.isEmpty();
     }
 
     /** The group has a replica here, whose is what the store has. */

@@ -74,11 +74,6 @@ final class SnapshotSender {
         }
     }
 
-    /** Sends none any more; what is being read of a view closes it. */
-    void endAll() {
-        List.copyOf(transfers.values()).forEach(SnapshotTransfer::end);
-    }
-
     /** Closes every view; nothing reads them any more. */
     void close() {
         views.forEach(SnapshotView::close);

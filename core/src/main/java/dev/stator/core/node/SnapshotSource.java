@@ -200,17 +200,26 @@ final class SnapshotSource {
                         this::readOn,
                         this::onDamage);
             } else if (isStillWanted()) {
-                SnapshotCursor from = cursor;
-                byte[] toKey = isFull ? StoreRange.after(rows.getLast().key()) : ABOVE_ALL_KEYS;
-                cursor = new SnapshotCursor(toKey, viewed.appliedLsn(), viewed.state());
-                then.accept(new Piece(from, cursor, List.of(), rows));
+                deliver(isFull ? StoreRange.after(rows.getLast().key()) : ABOVE_ALL_KEYS);
             }
         }
 
+        private void deliver(byte[] toKey) {
+            SnapshotCursor from = cursor;
+            cursor = new SnapshotCursor(toKey, viewed.appliedLsn(), viewed.state());
+            then.accept(new Piece(from, cursor, List.of(), rows));
+        }
+
+        /** The rows before the damage are sent: the next leader may lack just these. */
         private void onDamage(String detail) {
             replica.storage().damaged(detail);
-            if (isStillWanted()) {
+            if (!isStillWanted()) {
+                return;
+            }
+            if (rows.isEmpty()) {
                 damaged.run();
+            } else {
+                deliver(StoreRange.after(rows.getLast().key()));
             }
         }
 

@@ -22,12 +22,18 @@ import org.jspecify.annotations.Nullable;
  *  OFFERED ───────────────► SENDING ─► the leadership ends; a split; the store is damaged ──► ENDED
  * </pre>
  *
- * A few chunks are on their way at a time, and those that are not answered are sent again. The next
- * transfer, of whichever leader, goes on where this one has ended.
+ * A receiver that gives items up for the snapshot gets no chunk before the sender has read all of
+ * its own copy without damage: the receiver's may be the only other one.
+ *
+ * <p>A few chunks are on their way at a time, and those that are not answered are sent again. The
+ * next transfer, of whichever leader, goes on where this one has ended.
  */
 final class SnapshotTransfer {
     /** Chunks that are sent and not taken. */
     static final int WINDOW = 4;
+
+    /** Rows that are only read count for this part of their bytes in the shard's pace. */
+    private static final int CHECKED_PART = 8;
 
     private final StorageShard shard;
     private final HostedReplica replica;
@@ -42,6 +48,10 @@ final class SnapshotTransfer {
 
     private final Deque<SnapshotChunk> unanswered = new ArrayDeque<>();
     private @Nullable SnapshotSource source;
+
+    /** Reads the copy through before anything is sent. */
+    private @Nullable SnapshotSource check;
+
     private int nextIndex;
     private boolean allRead;
     private boolean ended;
@@ -60,6 +70,8 @@ final class SnapshotTransfer {
     void begin() {
         if (hasSpans) {
             offer();
+        } else if (replica.storage().isDamaged()) {
+            end();
         } else {
             sendFrom(SnapshotCursor.START);
         }
@@ -77,8 +89,48 @@ final class SnapshotTransfer {
             end();
         } else if (message instanceof SnapshotMessage.SnapshotTaken taken) {
             onTaken(taken.index());
-        } else if (message instanceof SnapshotMessage.SnapshotWanted wanted && source == null) {
-            sendFrom(wanted.cursor());
+        } else if (message instanceof SnapshotMessage.SnapshotWanted wanted
+                && source == null
+                && check == null) {
+            onWanted(wanted.cursor());
+        }
+    }
+
+    private void onWanted(SnapshotCursor held) {
+        if (!held.replacesItems()) {
+            sendFrom(held);
+        } else if (replica.storage().isDamaged()) {
+            end();
+        } else {
+            check = new SnapshotSource(replica, shard);
+            checkOn();
+        }
+    }
+
+    private void checkOn() {
+        SnapshotSource read = check;
+        if (read != null
+                && !read.isReading()
+                && shard.snapshots().pace().allowsSending(shard.nowNanos())) {
+            read.readRows(
+                    shard.limits().snapshotChunkBytes(),
+                    piece -> onChecked(read, piece),
+                    this::end);
+        }
+    }
+
+    private void onChecked(SnapshotSource read, SnapshotSource.Piece piece) {
+        progressAtNanos = shard.nowNanos();
+        long bytes = StoreWrite.sizeBytes(piece.writes()) / CHECKED_PART;
+        shard.snapshots().pace().spendOnSending(bytes, shard.nowNanos());
+        if (!maySend()) {
+            end();
+        } else if (piece.isLast()) {
+            check = null;
+            read.end();
+            sendFrom(SnapshotCursor.START);
+        } else {
+            checkOn();
         }
     }
 
@@ -203,6 +255,7 @@ final class SnapshotTransfer {
             }
             unanswered.forEach(this::send);
         }
+        checkOn();
         fillWindow();
     }
 
@@ -216,6 +269,9 @@ final class SnapshotTransfer {
         shard.wake(replica); // Its writers may wait for that.
         if (source != null) {
             source.end();
+        }
+        if (check != null) {
+            check.end();
         }
     }
 }

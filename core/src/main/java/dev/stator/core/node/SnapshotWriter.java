@@ -175,7 +175,7 @@ final class SnapshotWriter {
     }
 
     /** A store counts, and may keep, the whole array of a value: that would be its message. */
-    private static StoreWrite withOwnArray(StoreWrite write) {
+    static StoreWrite withOwnArray(StoreWrite write) {
         return write instanceof StoreWrite.Put put
                 ? new StoreWrite.Put(put.key(), put.value().toArray())
                 : write;

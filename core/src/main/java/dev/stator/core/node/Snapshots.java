@@ -2,16 +2,19 @@ package dev.stator.core.node;
 
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.SnapshotMessage;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** The copies of whole replicas that a shard sends and receives, at one pace. */
-record Snapshots(SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace pace) {
+/** The copies of replicas and of damaged ranges that a shard sends and receives, at one pace. */
+record Snapshots(
+        SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace pace, Repairs repairs) {
 
     Snapshots(StorageShard shard) {
         this(
                 new SnapshotSender(shard),
                 new SnapshotReceiver(shard),
-                new SnapshotPace(shard.nowNanos()));
+                new SnapshotPace(shard.nowNanos()),
+                new Repairs(shard));
     }
 
     /**
@@ -26,23 +29,24 @@ record Snapshots(SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace 
         } else if (message instanceof SnapshotMessage.SenderBusy) {
             pace.onBusySender(nowNanos);
         } else if (replica != null && !replica.stopped()) {
-            receiver.onMessage(replica, from, message);
+            switch (message) {
+                case SnapshotMessage.RowsWanted wanted ->
+                        repairs.onRowsWanted(replica, from, wanted);
+                case SnapshotMessage.RowsFound found -> repairs.onRowsFound(replica, found);
+                default -> receiver.onMessage(replica, from, message);
+            }
         }
     }
 
-    void onTick() {
+    void onTick(Collection<HostedReplica> replicas) {
         sender.onTick();
         receiver.onTick();
+        repairs.onTick(replicas);
     }
 
     /** Whether nothing waits for time to pass. */
     boolean isIdle() {
-        return sender.isEmpty() && receiver.isIdle();
-    }
-
-    void onStoreLost() {
-        sender.endAll();
-        receiver.forgetAll();
+        return sender.isEmpty() && receiver.isIdle() && repairs.isIdle();
     }
 
     /** Nothing reads or writes for them any more. */

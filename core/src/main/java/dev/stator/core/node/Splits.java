@@ -117,13 +117,14 @@ final class Splits {
                         .filter(found ->
                                 !found.stopped() && found.group().isMadeWholeBy(entry.lsn()))
                         .orElse(null);
+        Invariants.check(
+                shard.member(split.child()).filter(found -> found.storage().hasItems()).isEmpty(),
+                "a child has no items while its parent has them");
         if (child == null) {
             List<RangeDelete> gone =
                     StoreKey.sharedOf(descriptor).stream().map(RangeDelete::new).toList();
             parent.storage().apply(entry, batch -> batch.withoutChild(gone));
         } else if (shard.tenants().mayGetRows(child.id())) {
-            Invariants.check(
-                    !child.storage().hasItems(), "a child has items while its parent has them");
             parent.storage()
                     .apply(
                             entry,

@@ -82,9 +82,6 @@ public final class StorageShard {
     /** Of groups up to this one the node has lost the logs; {@link #NO_GROUP} where it has not. */
     private long logsLostUpTo = NO_GROUP;
 
-    /** The store was found damaged before the replicas were opened. */
-    private boolean storeLostAtStart;
-
     /** To be hosted once the log was replayed. */
     private final List<ReplicaDescriptor> hostedAtStart = new ArrayList<>();
 
@@ -207,7 +204,7 @@ public final class StorageShard {
         nowNanos = now;
         logged.checkIntroduced();
         tombstones.start(logged.dropped(), logged.ended());
-        snapshots.receiver().start(storeLostAtStart ? Map.of() : positions);
+        snapshots.receiver().start(positions);
         if (logged.completeChanges(positions)) {
             port.flushLog(() -> openAll(positions));
         } else {
@@ -218,10 +215,7 @@ public final class StorageShard {
     private void openAll(Map<Long, StorePosition> positions) {
         for (LoggedReplicas.Logged known : logged.replicas()) {
             GroupId group = known.descriptor().group();
-            StorePosition position =
-                    storeLostAtStart
-                            ? StorePosition.VOID
-                            : positions.getOrDefault(group.value(), StorePosition.NONE);
+            StorePosition position = positions.getOrDefault(group.value(), StorePosition.NONE);
             open(known.descriptor(), known.durable(), position);
         }
         snapshots
@@ -511,17 +505,6 @@ public final class StorageShard {
         });
     }
 
-    /**
-     * The node's store is damaged as a whole, and an empty one takes its place: to that goes what
-     * the shard gives from now on. Every replica needs a snapshot; their logs go on promising.
-     */
-    public void onStoreLost(long now) {
-        nowNanos = now;
-        storeLostAtStart = !started;
-        snapshots.onStoreLost();
-        replicas.values().forEach(replica -> replica.storage().storeLost());
-    }
-
     /** The WAL wants the group's records in its present segment, so that an old one can go. */
     public void checkpoint(GroupId group, long now) {
         nowNanos = now;
@@ -550,7 +533,7 @@ public final class StorageShard {
         if (intake.walHasRoomToSpare()) {
             checkpoints.onTick(now);
         }
-        snapshots.onTick();
+        snapshots.onTick(replicas.values());
         itemCache.sweep();
         systemCache.sweep();
         reports.onTick(replicas, now);

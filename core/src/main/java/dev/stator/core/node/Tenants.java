@@ -3,11 +3,14 @@ package dev.stator.core.node;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Which replica of a shard has which keys of the store.
@@ -37,7 +41,7 @@ import java.util.TreeMap;
 final class Tenants {
     private final StorageShard shard;
 
-    /** By the first keys of the replicas. The outer map is never iterated. */
+    /** By the first keys of the replicas. The order of the outer map has no effect. */
     private final Map<Long, NavigableMap<PlacementKey, HostedReplica>> tables = new HashMap<>();
 
     /** Groups whose first record is on its way to the WAL. Never iterated. */
@@ -123,7 +127,7 @@ final class Tenants {
     List<StoreRange> vacate(ReplicaDescriptor origin) {
         shard.snapshots().receiver().giveUpOrphans(origin);
         if (awaitsSplit(origin)) {
-            return List.of(StoreKey.rowsOf(origin.group()));
+            return unheld(origin, List.of(StoreKey.rowsOf(origin.group())));
         }
         KeyRange range = origin.range();
         for (HostedReplica before :
@@ -150,7 +154,53 @@ final class Tenants {
         }
         ranges.add(StoreKey.rowsOf(origin.group()));
         ranges.sort(Comparator.comparing(StoreRange::from, Arrays::compareUnsigned));
+        return unheld(origin, ranges);
+    }
+
+    /** Checks that no replica here holds a key of the ranges, and returns them. */
+    private List<StoreRange> unheld(ReplicaDescriptor origin, List<StoreRange> ranges) {
+        StoreRanges deleted = StoreRanges.of(ranges);
+        PlacementKey from = origin.range().from();
+        Stream<HostedReplica> before =
+                of(origin).headMap(from, false).descendingMap().values().stream()
+                        .filter(this::holdsKeys)
+                        .limit(1);
+        Stream<HostedReplica> within =
+                of(origin).tailMap(from, true).values().stream()
+                        .takeWhile(
+                                other -> origin.range().contains(other.descriptor().range().from()))
+                        .filter(this::holdsKeys);
+        Stream.concat(before, within)
+                .forEach(other ->
+                        Invariants.check(
+                                !deleted.intersects(keysOf(other)),
+                                "no keys are deleted that a replica holds",
+                                origin.group(),
+                                other.id()));
         return ranges;
+    }
+
+    /** A replica without items may have a part of a snapshot anywhere in its first range. */
+    private List<StoreRange> keysOf(HostedReplica replica) {
+        return StoreKey.allOf(
+                replica.storage().hasItems()
+                        ? replica.partition().descriptor()
+                        : replica.descriptor());
+    }
+
+    /** Whether any of the keys may belong to a replica of this shard. */
+    boolean haveAnyOf(StoreRanges keys) {
+        return tables.values().stream()
+                .flatMap(table -> table.values().stream())
+                .anyMatch(replica -> keys.intersects(keysOf(replica)));
+    }
+
+    /** Makes the position of a group void, which gives up any part of a snapshot. */
+    void markVoid(GroupId group) {
+        Invariants.check(
+                shard.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),
+                "the position of a replica with items is never voided");
+        shard.port().applyToStore(StorePosition.voiding(group));
     }
 
     private static void add(ReplicaDescriptor origin, KeyRange keys, List<StoreRange> ranges) {

@@ -2,6 +2,7 @@ package dev.stator.core.partition;
 
 import dev.stator.core.format.SealedRow;
 import dev.stator.core.store.StoreValue;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Invariants;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,9 +69,12 @@ final class CollectionSizes {
      * Opens the collection of a key.
      *
      * @param known called with the queue when the size is known, perhaps from within the call
-     * @param damaged called with it where the size cannot be read
+     * @param refused called with it and the answer where the size cannot be read
      */
-    void join(KeyQueue queue, Consumer<KeyQueue> known, Consumer<KeyQueue> damaged) {
+    void join(
+            KeyQueue queue,
+            Consumer<KeyQueue> known,
+            BiConsumer<KeyQueue, PartitionResponse> refused) {
         PlacementKey key = queue.key().collection();
         Collection present = open.get(key);
         if (present != null) {
@@ -90,8 +95,13 @@ final class CollectionSizes {
         byte[] row = indexes.sizeKey(key);
         rows.read(
                 row,
-                value -> release(opened, sizeRead(opened, row, value) ? known : damaged),
-                () -> release(opened, damaged));
+                value ->
+                        release(
+                                opened,
+                                sizeRead(opened, row, value)
+                                        ? known
+                                        : waiting -> refused.accept(waiting, Refusals.UNDECODABLE)),
+                () -> release(opened, waiting -> refused.accept(waiting, Refusals.DAMAGED)));
     }
 
     private boolean sizeRead(Collection collection, byte[] row, @Nullable StoreValue value) {

@@ -162,7 +162,7 @@ final class Expiry {
         }
         ExpirySearch known = search;
         if (known == null) {
-            start();
+            start(nowNanos);
         } else if (known.next().isPresent()) {
             nextNanos = nowNanos + SEARCH_EVERY_NANOS;
             searchItems(known.next().get(), nowNanos);
@@ -189,7 +189,7 @@ final class Expiry {
 
     // ---- How far items were searched
 
-    private void start() {
+    private void start(long nowNanos) {
         long ofRun = run;
         busy = true;
         host.read(
@@ -200,7 +200,12 @@ final class Expiry {
                         search = searchIn(row);
                     }
                 },
-                () -> {});
+                () -> {
+                    if (ofRun == run) {
+                        busy = false;
+                        nextNanos = nowNanos + LOOK_EVERY_NANOS;
+                    }
+                });
     }
 
     private ExpirySearch searchIn(byte @Nullable [] row) {
@@ -456,15 +461,18 @@ final class Expiry {
                         }
                         busy = false;
                         byte[] corrupt = page.corruptKey;
-                        if (corrupt == null) {
-                            then.run();
-                        } else {
+                        if (corrupt != null) {
                             host.corrupt(corrupt, page.corruptDetail);
                         }
+                        then.run();
                     }
 
                     @Override
-                    public void damaged() {} // The host takes this replica's content away.
+                    public void damaged() {
+                        if (ofRun == run) {
+                            busy = false; // The next look tries again.
+                        }
+                    }
                 });
     }
 
@@ -482,7 +490,7 @@ final class Expiry {
             } catch (MalformedEncodingException e) {
                 corruptKey = key;
                 corruptDetail = String.valueOf(e.getMessage());
-                return false;
+                return true; // The items behind it expire all the same.
             }
         }
     }

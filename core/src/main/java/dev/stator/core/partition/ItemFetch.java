@@ -178,7 +178,7 @@ final class ItemFetch {
             }
         } catch (MalformedEncodingException e) {
             host.corrupt(key, String.valueOf(e.getMessage()));
-            failed = Refusals.DAMAGED;
+            failed = Refusals.UNDECODABLE;
         } catch (RuntimeException | StackOverflowError e) {
             host.evaluationFailed(e);
             failed = Refusals.EVALUATION_FAILED;

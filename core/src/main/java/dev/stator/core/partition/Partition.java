@@ -8,8 +8,10 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.partition.PartitionHost.Caller;
 import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.PartitionRequest;
@@ -348,6 +350,16 @@ public final class Partition {
                 : Optional.empty();
     }
 
+    /** Returns the batch that gives a range these rows, at the last entry that was taken. */
+    public StoreBatch replacing(StoreRange range, List<StoreWrite> rows) {
+        return new StoreBatch(
+                origin.group().value(),
+                takenLsn,
+                encodedState,
+                rows,
+                List.of(new RangeDelete(range)));
+    }
+
     /** How soon the store is to have the entry that was taken last; null where nobody waits. */
     public @Nullable Urgency urgency() {
         return urgency;
@@ -401,14 +413,27 @@ public final class Partition {
                     }
 
                     @Override
-                    public void damaged() {} // The host takes this replica's content away.
+                    public void damaged() {
+                        if (ofTerm == term) {
+                            readRowsAgain();
+                        }
+                    }
                 });
+    }
+
+    private void readRowsAgain() {
+        readsRows = true;
+        host.retryLater(() -> {
+            readsRows = false;
+            prepareToLead();
+        });
     }
 
     private void beginLeadership(LeadershipRows rows) {
         PageCollector.Corrupt corrupt = rows.corrupt();
         if (corrupt != null) {
             host.corrupt(corrupt.key(), corrupt.detail());
+            readRowsAgain();
             return;
         }
         serving.rowsRead();

@@ -84,6 +84,9 @@ public interface PartitionHost {
         SOON
     }
 
+    /** Calls back after a short while if this leadership lasts: damage may be repaired by then. */
+    default void retryLater(Runnable again) {}
+
     /** How a scan ends: one of the two is called. */
     interface ScanEnd {
         void done();
@@ -132,8 +135,8 @@ public interface PartitionHost {
     void answer(Caller caller, PartitionResponse response);
 
     /**
-     * The store has given a value that nobody can have written. This replica's content is doubtful:
-     * it is to stop and to be repaired from the group.
+     * The store has given a value that passes its checksum and cannot be decoded. Other replicas
+     * have the same bytes, so it is reported and nothing is repaired.
      *
      * @param key in the store
      */

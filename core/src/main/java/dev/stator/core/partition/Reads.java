@@ -198,7 +198,7 @@ final class Reads {
             return new Got(Optional.of(answered), stored.sizeBytes());
         } catch (MalformedEncodingException e) {
             host.corrupt(key, String.valueOf(e.getMessage()));
-            return Refusals.DAMAGED;
+            return Refusals.UNDECODABLE;
         } catch (RuntimeException | StackOverflowError e) {
             host.evaluationFailed(e);
             return Refusals.EVALUATION_FAILED;
@@ -297,6 +297,6 @@ final class Reads {
             return collector.page();
         }
         host.corrupt(corrupt.key(), corrupt.detail());
-        return Refusals.DAMAGED;
+        return Refusals.UNDECODABLE;
     }
 }

@@ -36,6 +36,13 @@ final class Refusals {
     static final Refused EVALUATION_FAILED =
             new Refused(new ApiError.InternalServerError("Internal server error"), 0);
 
+    /** Every replica has the same bytes, so none is asked again. */
+    static final Refused UNDECODABLE =
+            new Refused(
+                    new ApiError.InternalServerError(
+                            "A stored item cannot be decoded. Nothing was done"),
+                    0);
+
     /** The words of the service where an index cannot take what is written to its table. */
     static final Refused INDEXES_TOO_FAR_BEHIND =
             new Refused(

@@ -128,7 +128,7 @@ final class Writes {
         keys.put(request.key(), opened);
         opened.await(caller, request);
         if (local.exist()) {
-            collections.join(opened, this::readItem, this::itemDamaged);
+            collections.join(opened, this::readItem, this::refuse);
         } else {
             readItem(opened);
         }
@@ -138,7 +138,7 @@ final class Writes {
         items.read(
                 StoreKey.of(tableId, queue.key()),
                 value -> itemRead(queue, value),
-                () -> itemDamaged(queue));
+                () -> refuse(queue, Refusals.DAMAGED));
     }
 
     /** Nothing is under way for the key any more. */
@@ -158,7 +158,7 @@ final class Writes {
             queue.read(value == null ? null : StoredItem.parse(value));
         } catch (MalformedEncodingException e) {
             reportCorrupt(queue, e);
-            itemDamaged(queue);
+            refuse(queue, Refusals.UNDECODABLE);
             return;
         }
         KeyQueue.Waiting next = queue.nextWaiting();
@@ -172,9 +172,9 @@ final class Writes {
         }
     }
 
-    private void itemDamaged(KeyQueue queue) {
+    private void refuse(KeyQueue queue, PartitionResponse refusal) {
         if (!queue.abandoned()) {
-            answerWaiting(queue, Refusals.DAMAGED);
+            answerWaiting(queue, refusal);
             close(queue);
         }
     }
@@ -194,7 +194,7 @@ final class Writes {
             }
         } catch (MalformedEncodingException e) {
             reportCorrupt(queue, e); // What was before may be looked into on account of an index.
-            host.answer(caller, Refusals.DAMAGED);
+            host.answer(caller, Refusals.UNDECODABLE);
         }
     }
 

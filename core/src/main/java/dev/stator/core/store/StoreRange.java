@@ -22,12 +22,31 @@ public record StoreRange(byte[] from, byte[] to) {
         return Arrays.copyOf(key, key.length + 1);
     }
 
+    /** Returns the range that has this key alone. */
+    public static StoreRange of(byte[] key) {
+        return new StoreRange(key, after(key));
+    }
+
     public boolean isEmpty() {
         return Arrays.equals(from, to);
     }
 
     public boolean contains(byte[] key) {
         return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, to) < 0;
+    }
+
+    /** Whether the other one lies within this one, also where it is empty. */
+    public boolean contains(StoreRange other) {
+        return Arrays.compareUnsigned(from, other.from) <= 0
+                && Arrays.compareUnsigned(other.to, to) <= 0;
+    }
+
+    /** Whether the two have a key in common. */
+    public boolean intersects(StoreRange other) {
+        return Arrays.compareUnsigned(from, other.to) < 0
+                && Arrays.compareUnsigned(other.from, to) < 0
+                && !isEmpty()
+                && !other.isEmpty();
     }
 
     /** Its keys below that one, if it has any. */

@@ -25,7 +25,8 @@ import java.util.List;
  * 7   an rpc port that answers nodes only, ranges of groups that have ended, splits that leaders
  *     announce
  * 8   change records that are read from the log, repairs of indexes
- * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls
+ * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
+ *     repairs of damaged replicas in place
  * </pre>
  *
  * <p>Only levels 1 and 8 have been released below the highest. The level rises by one with each
@@ -91,6 +92,9 @@ public final class FeatureLevel {
 
     /** Nodes tell each other that their disks are full. */
     public static final int FULL_DISKS = 9;
+
+    /** A damaged replica fetches the rows that it lacks from other members. */
+    public static final int REPAIRS = 9;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;

@@ -33,7 +33,7 @@ public final class MessageCodec {
     /** The newest version that is read, and the one that is written. */
     public static final int VERSION = 1;
 
-    // SnapshotCodec has 9, 10, and 20 to 23.
+    // SnapshotCodec has 9, 10, 20 to 24, 30 and 31.
     private static final int REPLICATION = 1;
     private static final int BETWEEN_NODES = 2;
     private static final int PARTITION_CALL = 3;
@@ -242,6 +242,8 @@ public final class MessageCodec {
                     SnapshotCodec.OFFER,
                     SnapshotCodec.WANTED,
                     SnapshotCodec.REFUSED,
+                    SnapshotCodec.ROWS_WANTED,
+                    SnapshotCodec.ROWS_FOUND,
                     SnapshotCodec.CHUNK_WITH_SPAN ->
                     SnapshotCodec.read(reader, kind);
             case METADATA -> MetadataCodec.read(reader);

@@ -12,6 +12,7 @@ import static dev.stator.core.wire.FeatureLevel.NODES_JOIN;
 import static dev.stator.core.wire.FeatureLevel.PARTITIONS_APART;
 import static dev.stator.core.wire.FeatureLevel.PLACEMENT;
 import static dev.stator.core.wire.FeatureLevel.RECORDS_IN_LOG;
+import static dev.stator.core.wire.FeatureLevel.REPAIRS;
 import static dev.stator.core.wire.FeatureLevel.SHARED_PACE;
 import static dev.stator.core.wire.FeatureLevel.SNAPSHOT_FILES;
 import static dev.stator.core.wire.FeatureLevel.SPLITS;
@@ -184,6 +185,7 @@ final class MessageLevels {
                     SNAPSHOT_FILES;
             case SnapshotMessage.SenderBusy _ -> SHARED_PACE;
             case SnapshotMessage.SnapshotRefused _ -> SPLITS;
+            case SnapshotMessage.RowsWanted _, SnapshotMessage.RowsFound _ -> REPAIRS;
         };
     }
 

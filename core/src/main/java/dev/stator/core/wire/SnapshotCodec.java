@@ -1,8 +1,11 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.SnapshotMessage.RowsFound;
+import dev.stator.core.wire.SnapshotMessage.RowsWanted;
 import dev.stator.core.wire.SnapshotMessage.SenderBusy;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.core.wire.SnapshotMessage.SnapshotOffer;
@@ -27,6 +30,8 @@ final class SnapshotCodec {
     static final int WANTED = 21;
     static final int CHUNK_WITH_SPAN = 22;
     static final int REFUSED = 23;
+    static final int ROWS_WANTED = 30;
+    static final int ROWS_FOUND = 31;
 
     private static final int PUT = 1;
     private static final int DELETE = 2;
@@ -50,6 +55,8 @@ final class SnapshotCodec {
                     case SnapshotChunk chunk -> chunk.span().isEmpty() ? CHUNK : CHUNK_WITH_SPAN;
                     case SnapshotTaken _ -> TAKEN;
                     case SnapshotRefused _ -> REFUSED;
+                    case RowsWanted _ -> ROWS_WANTED;
+                    case RowsFound _ -> ROWS_FOUND;
                 });
         Fields.writeGroup(writer, message.group());
         writer.writeVarint(message.snapshotId());
@@ -60,6 +67,15 @@ final class SnapshotCodec {
             case SnapshotChunk chunk -> writeChunk(writer, chunk);
             case SnapshotTaken taken -> writer.writeVarint(taken.index());
             case SnapshotRefused _ -> {}
+            case RowsWanted wanted -> {
+                writeRange(writer, wanted.range());
+                writer.writeVarint(wanted.notBelowLsn());
+            }
+            case RowsFound found -> {
+                writeRange(writer, found.range());
+                writer.writeVarint(found.lsn());
+                Fields.writeList(writer, found.rows(), SnapshotCodec::writeWrite);
+            }
         }
     }
 
@@ -70,6 +86,10 @@ final class SnapshotCodec {
             case SENDER_BUSY -> new SenderBusy(group, id);
             case OFFER -> new SnapshotOffer(group, id, reader.readVarint());
             case WANTED -> new SnapshotWanted(group, id, SnapshotCursor.read(reader));
+            case ROWS_WANTED -> new RowsWanted(group, id, readRange(reader), reader.readVarint());
+            case ROWS_FOUND ->
+                    new RowsFound(
+                            group, id, readRange(reader), reader.readVarint(), readWrites(reader));
             case REFUSED -> new SnapshotRefused(group, id);
             case TAKEN -> new SnapshotTaken(group, id, reader.readVarint32());
             default ->
@@ -79,9 +99,7 @@ final class SnapshotCodec {
                             reader.readVarint32(),
                             reader.readVarint(),
                             reader.readByteArray(),
-                            List.copyOf(
-                                    Fields.readList(
-                                            reader, CHANGE_BYTES_MIN, SnapshotCodec::readWrite)),
+                            readWrites(reader),
                             reader.readBoolean(),
                             kind == CHUNK ? Optional.empty() : Optional.of(readSpan(reader)));
         };
@@ -117,18 +135,30 @@ final class SnapshotCodec {
                 reader.readFixed32());
     }
 
+    private static List<StoreWrite> readWrites(BinaryReader reader) {
+        return List.copyOf(Fields.readList(reader, CHANGE_BYTES_MIN, SnapshotCodec::readWrite));
+    }
+
     private static void writeRangeDelete(BinaryWriter writer, RangeDelete delete) {
-        writer.writeBytes(delete.range().from());
-        writer.writeBytes(delete.range().to());
+        writeRange(writer, delete.range());
     }
 
     private static RangeDelete readRangeDelete(BinaryReader reader) {
+        return new RangeDelete(readRange(reader));
+    }
+
+    private static void writeRange(BinaryWriter writer, StoreRange range) {
+        writer.writeBytes(range.from());
+        writer.writeBytes(range.to());
+    }
+
+    private static StoreRange readRange(BinaryReader reader) {
         byte[] from = reader.readByteArray();
         byte[] to = reader.readByteArray();
         if (Arrays.compareUnsigned(from, to) > 0) {
             throw new MalformedEncodingException("a range that ends before it starts");
         }
-        return new RangeDelete(from, to);
+        return new StoreRange(from, to);
     }
 
     private static void writeWrite(BinaryWriter writer, StoreWrite write) {

@@ -16,6 +16,16 @@ public record SnapshotCursor(byte[] key, long lsn, byte[] state) {
     /** Nothing has come. */
     public static final SnapshotCursor START = new SnapshotCursor(new byte[0], 0, new byte[0]);
 
+    /** Nothing has come, and the receiver has all items of an earlier LSN. */
+    public static SnapshotCursor startOver(long heldLsn) {
+        return new SnapshotCursor(START.key, heldLsn, START.state);
+    }
+
+    /** Whether the receiver gives items up for the snapshot. */
+    public boolean replacesItems() {
+        return isStart() && lsn > 0;
+    }
+
     public boolean isStart() {
         return key.length == 0;
     }

@@ -1,6 +1,7 @@
 package dev.stator.core.wire;
 
 import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import java.util.Arrays;
@@ -10,7 +11,8 @@ import java.util.Optional;
 /**
  * What is said while a leader copies its replica to a member that lacks items, or whose log ends
  * where the leader's no longer reaches. Below {@link FeatureLevel#SNAPSHOT_FILES} there is no
- * offer, and chunks have no span.
+ * offer, and chunks have no span. A replica that repairs damage has single ranges copied, from any
+ * member.
  */
 public sealed interface SnapshotMessage extends Message {
 
@@ -28,7 +30,8 @@ public sealed interface SnapshotMessage extends Message {
     record SnapshotOffer(GroupId group, long snapshotId, long lsn) implements SnapshotMessage {}
 
     /**
-     * @param cursor what the receiver has of earlier transfers
+     * @param cursor what the receiver has of earlier transfers. The start with an LSN says that it
+     *     has all items of that LSN, and gives them up for a whole copy only
      */
     record SnapshotWanted(GroupId group, long snapshotId, SnapshotCursor cursor)
             implements SnapshotMessage {}
@@ -104,4 +107,22 @@ public sealed interface SnapshotMessage extends Message {
 
     /** The receiver has all chunks up to this one; after the last one, on its disk. */
     record SnapshotTaken(GroupId group, long snapshotId, int index) implements SnapshotMessage {}
+
+    /**
+     * Asks for the rows of a range that is damaged at the asker.
+     *
+     * @param snapshotId of this question
+     * @param notBelowLsn up to where the log must be applied in the rows
+     */
+    record RowsWanted(GroupId group, long snapshotId, StoreRange range, long notBelowLsn)
+            implements SnapshotMessage {}
+
+    /**
+     * @param range the first part of the wanted range that the sender can read; empty, and at the
+     *     end of that range, where there is none
+     * @param rows all that this part has at the LSN
+     */
+    record RowsFound(
+            GroupId group, long snapshotId, StoreRange range, long lsn, List<StoreWrite> rows)
+            implements SnapshotMessage {}
 }

@@ -64,7 +64,7 @@ class BacklogsTest extends FollowerFixture {
 
     @Test
     void aReplicaWithoutItemsKeepsNothing() {
-        shard.onStoreLost(0);
+        loseItems(GROUP);
 
         cut(PLAIN);
 
@@ -131,6 +131,7 @@ class BacklogsTest extends FollowerFixture {
         cut(PLAIN);
 
         cAsksFrom(lead(), 1);
+        acceptOffers();
 
         assertThat(effects.backlogReads).isEmpty();
         assertThat(effects.views).hasSize(1);

@@ -111,6 +111,11 @@ class CensusTest {
         public void damaged(String detail) {
             damage.add(detail);
         }
+
+        @Override
+        public void corrupt(byte[] key, String detail) {
+            damage.add(detail);
+        }
     }
 
     private Group group(long id) {
@@ -212,11 +217,13 @@ class CensusTest {
     }
 
     @Test
-    void whatIsDamagedIsReportedAndNotCounted() {
+    void whatIsUndecodableOrDamagedIsReported() {
         Group group = group(3);
         store.put(new byte[] {1}, new byte[] {1, 2, 3});
         pass(1);
         assertThat(group.damage).hasSize(1);
+        assertThat(census.nextCounted().groups()).as("the count goes on").hasSize(1);
+        census.forget(group.id);
         store.clear();
         pages.damaged = true;
         group.appliedLsn++;

@@ -205,14 +205,11 @@ class ReplicaLossTest extends ShardFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatAStoreHeldCountsUnlessItWasLostBeforeTheStart(boolean lost) {
+    void whatAStoreHeldCountsUnlessItsPositionIsVoid(boolean lost) {
         shard.recover(GROUP, hosted());
         GroupRecord entries = new GroupRecord.Appended(accept(0, 3, 0).entries());
         shard.recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
-        if (lost) {
-            shard.onStoreLost(0);
-        }
-        shard.start(Map.of(GROUP.value(), applied(1)), 0);
+        shard.start(Map.of(GROUP.value(), lost ? StorePosition.VOID : applied(1)), 0);
         ReplicaStatus status = shard.status(0).getFirst();
         assertThat(status.whole()).isEqualTo(!lost);
         assertThat(status.committedLsn()).isEqualTo(lost ? 0 : 1);
@@ -291,32 +288,6 @@ class ReplicaLossTest extends ShardFixture {
         assertThat(shard.status(0).getFirst().whole()).isTrue();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aReplicaThatHadDamageGoesOnOnceItIsRefilled(boolean inTheItem) {
-        host();
-        deliver(B, said(accept(0, 0, 0)));
-        shard.onStoreApplied(GROUP, 1, 0);
-        deliver(B, new Message.PartitionCall(1, GROUP, getItem()));
-        effects.sent.clear();
-        if (inTheItem) {
-            effects.reads.getFirst().accept(new byte[] {1, 2});
-        } else {
-            effects.readsDamaged.getFirst().accept("a block");
-        }
-        assertThat(effects.sent)
-                .singleElement()
-                .matches(answer ->
-                        answer.message() instanceof Message.PartitionAnswer(var _, var response)
-                                && response instanceof PartitionResponse.Unavailable);
-        shard.flush(0);
-        assertThat(effects.stopped).containsExactly(GROUP);
-
-        takeSnapshot(1, 10);
-        deliver(B, said(accept(10, 1, 0)));
-        assertThat(effects.batches.getLast().appliedLsn()).isEqualTo(12);
-    }
-
     // ---- Snapshots that are sent
 
     private SnapshotMessage.SnapshotChunk nextChunk(ShardEffects.ScriptedView view) {
@@ -325,15 +296,6 @@ class ReplicaLossTest extends ShardFixture {
             Objects.requireNonNull(view.then).run();
         }
         return (SnapshotMessage.SnapshotChunk) effects.sent.getLast().message();
-    }
-
-    /** Its receiver would take the rest of an empty store for the rest of the replica. */
-    @Test
-    void aSnapshotOfAStoreThatIsLostEnds() {
-        ShardEffects.ScriptedView view = sendSnapshot();
-        shard.onStoreLost(0);
-        Objects.requireNonNull(view.then).run();
-        assertThat(view.open).isFalse();
     }
 
     /** A receiver that has a piece of one would else go on with the other. */
@@ -461,7 +423,7 @@ class ReplicaLossTest extends ShardFixture {
             deliver(C, said(new GroupMessage.Removed(new Ballot(5, C), 9)));
             shard.flush(0);
         } else {
-            shard.onStoreLost(0);
+            loseItems(GROUP);
         }
         assertThat(effects.keptInLog).extracting(LogEntry::lsn).containsExactly(1L);
     }

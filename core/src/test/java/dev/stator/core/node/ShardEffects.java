@@ -5,6 +5,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -116,6 +117,8 @@ final class ShardEffects implements ShardPort {
     final List<Runnable> backlogReads = new ArrayList<>();
     final List<LogEntry> backlog = new ArrayList<>();
     boolean backlogHasRoom;
+    StoreRanges damage = StoreRanges.NONE;
+    final List<StoreRanges> disowned = new ArrayList<>();
     final List<ReplicaRecord> logged = new ArrayList<>();
     int featureLevel = FeatureLevel.HIGHEST;
     long records;
@@ -140,6 +143,16 @@ final class ShardEffects implements ShardPort {
     @Override
     public void applyToStore(StoreBatch batch) {
         batches.add(batch);
+    }
+
+    @Override
+    public StoreRanges damage() {
+        return damage;
+    }
+
+    @Override
+    public void disownDamage(StoreRanges keys) {
+        disowned.add(keys);
     }
 
     @Override

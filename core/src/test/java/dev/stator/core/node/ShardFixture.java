@@ -52,6 +52,11 @@ abstract class ShardFixture {
         shard.onMessage(new Envelope(Address.storage(from), Address.storage(A), message), 0);
     }
 
+    /** The replica of a group gives its items up, as for the first chunk of a snapshot. */
+    void loseItems(GroupId group) {
+        shard.member(group).orElseThrow().storage().giveUpForSnapshot(Long.MAX_VALUE);
+    }
+
     /** What the shard has sent to the node, and forgets all. */
     List<GroupMessage> takeSentTo(NodeId node) {
         List<GroupMessage> taken = new ArrayList<>();

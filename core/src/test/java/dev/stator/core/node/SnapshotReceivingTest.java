@@ -278,13 +278,6 @@ class SnapshotReceivingTest extends ShardFixture {
     }
 
     @Test
-    void aPartGoesWithItsStore() {
-        receive(2);
-        shard.onStoreLost(0);
-        assertThat(offer(2)).contains(SnapshotCursor.START);
-    }
-
-    @Test
     void theTombstoneOfAPartStaysWhileThePartDoes() {
         startWithAPart();
         GroupRanges ended = new GroupRanges(List.of(new GroupRanges.Range(5, 9)));
@@ -456,16 +449,6 @@ class SnapshotReceivingTest extends ShardFixture {
         shard.onLogSynced(effects.records, 0);
         shard.onTick(0);
         assertThat(taken()).containsExactly(0);
-    }
-
-    @Test
-    void aPartFromBeforeTheStartGoesWithItsStoreToo() {
-        startWithAPart();
-        shard.onStoreLost(0);
-
-        deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
-
-        assertThat(offer(1)).contains(SnapshotCursor.START);
     }
 
     @Test

@@ -33,7 +33,9 @@ class SnapshotSendingTest extends ShardFixture {
         Objects.requireNonNull(view.damaged).accept("a block");
         assertThat(view.open).isFalse();
         shard.flush(0);
-        assertThat(shard.status(0)).singleElement().matches(status -> !status.leads());
+        assertThat(shard.status(0))
+                .singleElement()
+                .matches(status -> status.whole() && status.damaged());
     }
 
     @Test

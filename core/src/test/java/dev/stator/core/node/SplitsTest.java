@@ -269,11 +269,11 @@ class SplitsTest extends ShardFixture {
     }
 
     @Test
-    void aChildIsNotWholeByAWriteToALostStore() {
+    void aChildThatHasGivenItsItemsUpIsNotWholeByTheSplit() {
         commitSplit();
         sync();
 
-        shard.onStoreLost(0);
+        loseItems(CHILD);
         shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
 
         assertThat(child().whole()).isFalse();

@@ -562,66 +562,6 @@ class StorageShardTest extends ShardFixture {
 
     private static final GroupMessage NEEDS_SNAPSHOT = new GroupMessage.Unfilled(LED_BY_B);
 
-    @Test
-    void aReplicaWithDamageGivesItsContentUpAndIsRefilledByItsLeader() {
-        shard.start(Map.of(), 0);
-        shard.host(replica(A, B, C));
-        heartbeat(B, 1, 1, 0);
-        deliver(B, accept(GROUP, command()));
-        shard.onStoreApplied(GROUP, 2, 0);
-        shard.onLogSynced(effects.records, 0);
-        deliver(B, call());
-        takeSentTo(B);
-
-        effects.readsDamaged.getFirst().accept("a block");
-        shard.flush(0);
-        assertThat(effects.stopped).containsExactly(GROUP);
-        assertThat(isVoid()).isTrue();
-        assertThat(effects.flushes).as("on disk, too").hasSize(1);
-        assertThat(takeSentTo(B)).contains(NEEDS_SNAPSHOT);
-        effects.sent.clear();
-        deliver(B, call());
-        assertThat(effects.sent.getLast().message())
-                .isEqualTo(new Message.PartitionAnswer(1, new PartitionResponse.NotHere()));
-        shard.onTick(Timing.DEFAULT.leaseNanos());
-        assertThat(takeSentTo(B)).as("said again").contains(NEEDS_SNAPSHOT);
-
-        deliver(B, chunk(0, 20, true));
-        effects.flushes.getLast().run();
-        assertThat(shard.status(0))
-                .singleElement()
-                .matches(status -> status.committedLsn() == 20 && !status.stopped());
-        deliver(B, call());
-        assertThat(effects.readsDamaged).as("it reads again").hasSize(2);
-    }
-
-    @Test
-    void aReplicaThatGaveItsContentUpIsVoidAfterARestart() {
-        shard.start(Map.of(), 0);
-        shard.host(replica(A, B, C));
-        heartbeat(B, 1, 1, 0);
-        deliver(B, accept(GROUP, command()));
-        shard.onStoreApplied(GROUP, 2, 0);
-        deliver(B, call());
-        effects.readsDamaged.getFirst().accept("a block");
-        shard.flush(0);
-        assertVoidAfterARestart(effects.batches.getLast());
-    }
-
-    @Test
-    void whereTheWholeStoreIsLostEveryReplicaNeedsASnapshot() {
-        shard.start(Map.of(), 0);
-        shard.host(replica(A, B, C));
-        heartbeat(B, 1, 1, 0);
-        deliver(B, accept(GROUP, command()));
-        shard.onLogSynced(effects.records, 0);
-        takeSentTo(B);
-        shard.onStoreLost(0);
-        assertThat(isVoid()).isTrue();
-        assertThat(takeSentTo(B)).contains(NEEDS_SNAPSHOT);
-        assertVoidAfterARestart(effects.batches.getLast());
-    }
-
     /** Its entries in between are gone; a store that began anew is such a one. */
     @Test
     void aReplicaWhoseStoreIsBehindItsLogNeedsASnapshot() {

@@ -236,7 +236,7 @@ class LocalIndexesTest {
         byte[] itemKey =
                 StoreKey.of(LeaderFixture.TABLE_ID, LocalIndexTable.key(keyItem("a", "1")));
         byte[] good = leader.host.store.put(itemKey, new byte[] {1, 2, 3});
-        assertThat(leader.call(read(KEYS, true, true))).isEqualTo(Refusals.DAMAGED);
+        assertThat(leader.call(read(KEYS, true, true))).isEqualTo(Refusals.UNDECODABLE);
         assertThat(leader.host.corruptions).hasSize(1);
 
         leader.host.store.put(itemKey, good);
@@ -245,8 +245,8 @@ class LocalIndexesTest {
                         StoreKey.collectionSizes(LeaderFixture.TABLE_ID),
                         LocalIndexTable.key(keyItem("a", "1")).collection());
         leader.host.store.put(sizeKey, new byte[] {1, 2, 3, 4, 5, 6, 7});
-        assertThat(leader.call(delete("a", "1"))).isEqualTo(Refusals.DAMAGED);
-        assertThat(leader.call(put("pk", "a", "sk", "2"))).isEqualTo(Refusals.DAMAGED);
+        assertThat(leader.call(delete("a", "1"))).isEqualTo(Refusals.UNDECODABLE);
+        assertThat(leader.call(put("pk", "a", "sk", "2"))).isEqualTo(Refusals.UNDECODABLE);
         assertThat(leader.host.corruptions).hasSize(3);
     }
 

@@ -612,11 +612,11 @@ class PartitionTest {
     void aDamagedItemIsReportedAndNeverAnswered() {
         damage("a", new byte[] {1, 2, 3});
         damage("b", Damage.withWrongAttributes());
-        assertThat(leader.call(get("a", true))).isEqualTo(Refusals.DAMAGED);
-        assertThat(leader.call(get("b", false))).isEqualTo(Refusals.DAMAGED);
-        assertThat(leader.call(Requests.all())).isEqualTo(Refusals.DAMAGED);
-        assertThat(leader.call(put("a", 1))).isEqualTo(Refusals.DAMAGED);
-        assertThat(leader.call(putIf("b", 1, EXISTS))).isEqualTo(Refusals.DAMAGED);
+        assertThat(leader.call(get("a", true))).isEqualTo(Refusals.UNDECODABLE);
+        assertThat(leader.call(get("b", false))).isEqualTo(Refusals.UNDECODABLE);
+        assertThat(leader.call(Requests.all())).isEqualTo(Refusals.UNDECODABLE);
+        assertThat(leader.call(put("a", 1))).isEqualTo(Refusals.UNDECODABLE);
+        assertThat(leader.call(putIf("b", 1, EXISTS))).isEqualTo(Refusals.UNDECODABLE);
         assertThat(host.corruptions).hasSize(5);
         host.store.clear();
         assertThat(leader.call(put("a", 1))).isInstanceOf(Written.class);
@@ -628,8 +628,8 @@ class PartitionTest {
         TestCaller first = leader.send(put("a", 1));
         TestCaller second = leader.send(delete("a"));
         host.completeReads();
-        assertThat(leader.answer(first)).isEqualTo(Refusals.DAMAGED);
-        assertThat(leader.answer(second)).isEqualTo(Refusals.DAMAGED);
+        assertThat(leader.answer(first)).isEqualTo(Refusals.UNDECODABLE);
+        assertThat(leader.answer(second)).isEqualTo(Refusals.UNDECODABLE);
         assertThat(host.corruptions).hasSize(1);
     }
 

@@ -32,7 +32,7 @@ class FeatureLevelTest {
                     "GroupsEnded PushSplits",
                     "Bundle AskLog LogTold ListEntries EntriesListed",
                     "CountReplicas DescribeReplicas NoteEvent ReplicaCounts AdminResponse.Replicas"
-                            + " DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
+                            + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

@@ -60,8 +60,7 @@ final class StorageEvents implements RecordLog.Listener, StoreLoop.Listener {
     }
 
     @Override
-    public int storeLost() {
-        shards.forEach(ShardRunner::onStoreLost);
+    public int shards() {
         return shards.size();
     }
 }

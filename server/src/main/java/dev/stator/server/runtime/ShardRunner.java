@@ -10,6 +10,7 @@ import dev.stator.core.node.StorageShard;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -34,6 +35,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -242,11 +244,6 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         loop.execute(() -> shard.onStoreFlushed(node.changes().covered(lsns), loop.nowNanos()));
     }
 
-    public void onStoreLost() {
-        loop.execute(() ->
-                node.storeLoop().giveUp(setup.index(), () -> shard.onStoreLost(loop.nowNanos())));
-    }
-
     public void checkpoint(GroupId group) {
         loop.execute(() -> shard.checkpoint(group, loop.nowNanos()));
     }
@@ -358,6 +355,21 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public void applyToStore(StoreBatch batch) {
         node.storeLoop().apply(setup.index(), batch);
+    }
+
+    @Override
+    public StoreRanges damage() {
+        return node.store().damage();
+    }
+
+    @Override
+    public boolean storeIsBeingSalvaged() {
+        return node.store().isBeingSalvaged();
+    }
+
+    @Override
+    public void disownDamage(StoreRanges damage) {
+        node.storeLoop().disown(setup.index(), damage);
     }
 
     @Override
@@ -582,6 +594,28 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public void applyFailed(GroupId group, RuntimeException cause) {
         LOG.error("an entry of {} could not be applied", group, cause);
+    }
+
+    @Override
+    public void damageFound(GroupId group, String detail) {
+        LOG.error(
+                "the replica of {} refuses damaged keys until another member supplies them: {}",
+                group,
+                detail);
+    }
+
+    @Override
+    public void damageRepaired(GroupId group) {
+        LOG.info("the replica of {} has no known damage any more", group);
+    }
+
+    @Override
+    public void undecodable(GroupId group, byte[] key, String detail) {
+        LOG.error(
+                "the value of {} under the store key {} cannot be decoded: {}",
+                group,
+                HexFormat.of().formatHex(key),
+                detail);
     }
 
     @Override

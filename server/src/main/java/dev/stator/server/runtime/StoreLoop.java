@@ -3,16 +3,15 @@ package dev.stator.server.runtime;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
-import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.PendingBatches;
-import dev.stator.storage.store.StoreException;
 import dev.stator.storage.store.StoreFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +24,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The two threads of a node's store. One writes what all shards have to apply; the other flushes,
@@ -54,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The node's change log is given its entries as they come. It is flushed after the store, before
  * any shard hears of the flush; so what is told to be on disk is in both.
  *
- * <p>Where a file of the store is damaged, all shards give up what they have there, and an empty
- * store takes its place. What a shard gave before it did so is of the old store, and dropped.
+ * <p>Damage that no shard has a replica for is forgotten. The files of a damaged store can go once
+ * every shard has started, and a flush has no void position and no damage.
  */
 public final class StoreLoop implements AutoCloseable {
     /** The time after which a store that is written to seldom is flushed. */
@@ -77,9 +74,6 @@ public final class StoreLoop implements AutoCloseable {
 
     /** How long writes go on when it is closed; the log has the rest. */
     private static final long CLOSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-
-    /** In one run of the node: a device that damages one store after the other is of no use. */
-    private static final int REPLACEMENTS_MAX = 3;
 
     /** What is written together at most, and the last batch. */
     private static final long WRITE_BYTES_MAX = 16L << 20;
@@ -142,12 +136,8 @@ public final class StoreLoop implements AutoCloseable {
             return Long.MAX_VALUE;
         }
 
-        /**
-         * The store is damaged: every shard is to give its content up, within {@link #giveUp}.
-         *
-         * @return how many shards there are
-         */
-        int storeLost();
+        /** How many shards there are. */
+        int shards();
     }
 
     private sealed interface Task {}
@@ -158,15 +148,10 @@ public final class StoreLoop implements AutoCloseable {
 
     private record Flush(Runnable then) implements Task {}
 
-    /** A flush has ended; with the damage that it met, if any. */
-    private record Flushed(
-            Map<Long, Long> lsns, List<Runnable> askedFor, @Nullable CorruptStoreException damage)
-            implements Task {}
+    /** A flush has ended. */
+    private record Flushed(Map<Long, Long> lsns, List<Runnable> askedFor) implements Task {}
 
-    /** What a shard gives from here on is for the next store. */
-    private record GivingUp(int shard) implements Task {}
-
-    private record GivenUp(int shard) implements Task {}
+    private record Disown(int shard, StoreRanges damage) implements Task {}
 
     private final PartitionStore store;
     private final ChangeLog changes;
@@ -213,12 +198,8 @@ public final class StoreLoop implements AutoCloseable {
     private long lastFlushNanos = lastWriteNanos;
     private long lastTidyNanos = lastWriteNanos;
 
-    /** The present store is damaged, and is to be replaced once all shards have given it up. */
-    private @Nullable CorruptStoreException damage;
-
-    private final Set<Integer> givingUp = new TreeSet<>();
-    private int shardsToGiveUp;
-    private int replacements;
+    /** What each shard has disowned last; one that has not started has no entry. */
+    private final Map<Integer, StoreRanges> disowned = new TreeMap<>();
 
     public StoreLoop(
             String name,
@@ -308,11 +289,9 @@ public final class StoreLoop implements AutoCloseable {
                 }));
     }
 
-    /** By a shard's thread: runs what gives up all that the shard has in the store. */
-    void giveUp(int shard, Runnable content) {
-        submit(new GivingUp(shard));
-        content.run();
-        submit(new GivenUp(shard));
+    /** See {@link dev.stator.core.node.ShardPort#disownDamage}. */
+    void disown(int shard, StoreRanges damage) {
+        submit(new Disown(shard, damage));
     }
 
     /** Somebody waits for what was given so far. */
@@ -411,7 +390,7 @@ public final class StoreLoop implements AutoCloseable {
     }
 
     private void sleep() {
-        if (pending.isEmpty() || damage != null) {
+        if (pending.isEmpty()) {
             long untilFlush = lastFlushNanos + FLUSH_AFTER_NANOS - System.nanoTime();
             parking.park(
                     () -> tasks.isEmpty() && !closed,
@@ -430,8 +409,6 @@ public final class StoreLoop implements AutoCloseable {
     private boolean takeTasks(long now) throws IOException {
         for (Task task = tasks.poll(); task != null; task = tasks.poll()) {
             switch (task) {
-                case Apply apply when isOfLostStore(apply) ->
-                        unwrittenBytes.addAndGet(-apply.bytes());
                 case Apply apply -> {
                     take(apply, now);
                     if (pending.sizeBytes() >= bounds.writeBytes()) {
@@ -441,11 +418,7 @@ public final class StoreLoop implements AutoCloseable {
                 case Ingest(StoreFile file) -> ingestNow(file);
                 case Flush(Runnable then) -> flushesAskedFor.add(then);
                 case Flushed flushed -> take(flushed);
-                case GivingUp(int shard) -> givingUp.add(shard);
-                case GivenUp _ -> {
-                    shardsToGiveUp--;
-                    replaceIfGivenUp();
-                }
+                case Disown disown -> take(disown);
             }
         }
         return false;
@@ -453,67 +426,26 @@ public final class StoreLoop implements AutoCloseable {
 
     private void ingestNow(StoreFile file) throws IOException {
         write();
-        if (damage != null) {
-            file.discard(); // Of the old store: a shard flushes the new one before its first file.
-            return;
-        }
-        try {
-            room.inStore(() -> store.ingest(file));
-        } catch (CorruptStoreException e) {
-            lose(e);
-        }
+        room.inStore(() -> store.ingest(file));
     }
 
-    private void take(Flushed flushed) throws IOException {
+    private void take(Flushed flushed) {
         flushing = false;
-        if (flushed.damage() != null) {
-            lose(flushed.damage());
-        }
-        if (damage == null) {
-            listener.flushed(flushed.lsns());
-            flushed.askedFor().forEach(Runnable::run);
-        } else {
-            flushesAskedFor.addAll(flushed.askedFor());
-            replaceIfGivenUp();
-        }
+        listener.flushed(flushed.lsns());
+        flushed.askedFor().forEach(Runnable::run);
     }
 
-    /** Not during a flush: what that finds whole is the old store, and says nothing of the new. */
-    private void replaceIfGivenUp() throws IOException {
-        if (damage != null && shardsToGiveUp == 0 && !flushing) {
-            replace();
+    private void take(Disown disown) throws IOException {
+        write(); // The position that voids a replica, or the removal of one, comes first.
+        StoreRanges damage = disown.damage();
+        disowned.put(disown.shard(), damage);
+        if (!damage.isEmpty()
+                && disowned.size() == listener.shards()
+                && disowned.values().stream().allMatch(damage::equals)
+                && damage.equals(store.damage())) {
+            room.inStore(() -> store.forget(damage));
+            unflushed = true;
         }
-    }
-
-    private boolean isOfLostStore(Apply apply) {
-        return damage != null && !givingUp.contains(apply.shard());
-    }
-
-    /** What is pending goes with the store: the shards begin anew. */
-    private void lose(CorruptStoreException found) {
-        if (damage != null) {
-            return;
-        }
-        damage = found;
-        pending.take();
-        pendingLsns = new TreeMap<>();
-        unwrittenBytes.addAndGet(-pendingBytes);
-        pendingBytes = 0;
-        shardsToGiveUp = listener.storeLost();
-    }
-
-    private void replace() throws IOException {
-        CorruptStoreException found = damage;
-        if (found == null) {
-            throw new IllegalStateException("a sound store was given up");
-        }
-        if (++replacements > REPLACEMENTS_MAX) {
-            throw new StoreException("the store is damaged again and again", found);
-        }
-        store.replace(found);
-        damage = null;
-        givingUp.clear();
-        keptUpAtNanos = System.nanoTime();
     }
 
     private void take(Apply apply, long now) {
@@ -532,17 +464,12 @@ public final class StoreLoop implements AutoCloseable {
     }
 
     private void write() throws IOException {
-        if (pending.isEmpty() || damage != null) {
+        if (pending.isEmpty()) {
             return;
         }
         writtenSinceFlush += pending.sizeBytes();
-        try {
-            List<StoreBatch> batches = pending.take();
-            room.inStore(() -> store.write(batches));
-        } catch (CorruptStoreException e) {
-            lose(e);
-            return;
-        }
+        List<StoreBatch> batches = pending.take();
+        room.inStore(() -> store.write(batches));
         lastWriteNanos = System.nanoTime();
         unwrittenBytes.addAndGet(-pendingBytes);
         if (keepsUp()) {
@@ -574,7 +501,7 @@ public final class StoreLoop implements AutoCloseable {
                                 >= bounds.flushAfterWrittenBytes()
                         || longAgo
                         || !flushesAskedFor.isEmpty();
-        return due && !flushing && damage == null && listener.hasRoomToFlush();
+        return due && !flushing && listener.hasRoomToFlush();
     }
 
     private void beginFlush(long now) {
@@ -585,25 +512,21 @@ public final class StoreLoop implements AutoCloseable {
         writtenSinceFlush = 0;
         List<Runnable> askedFor = List.copyOf(flushesAskedFor);
         flushesAskedFor.clear();
-        flusher.execute(() -> flush(askedFor));
+        boolean mayBeWhole = disowned.size() == listener.shards() && store.damage().isEmpty();
+        flusher.execute(() -> flush(askedFor, mayBeWhole));
     }
 
     /** By the flushing thread. */
-    private void flush(List<Runnable> askedFor) {
+    private void flush(List<Runnable> askedFor, boolean mayBeWhole) {
         orReport(() -> {
             Map<Long, Long> lsns = new TreeMap<>();
-            CorruptStoreException found = null;
-            try {
-                SortedMap<Long, StorePosition> positions = room.forStore(store::flush);
-                positions.forEach((group, position) -> lsns.put(group, position.appliedLsn()));
-                if (store.wasReplaced() && isWhole(positions.values())) {
-                    store.whole();
-                }
-            } catch (CorruptStoreException e) {
-                found = e;
+            SortedMap<Long, StorePosition> positions = room.forStore(store::flush);
+            positions.forEach((group, position) -> lsns.put(group, position.appliedLsn()));
+            if (mayBeWhole && store.wasReplaced() && isWhole(positions.values())) {
+                store.whole();
             }
             changes.flush();
-            submit(new Flushed(lsns, askedFor, found));
+            submit(new Flushed(lsns, askedFor));
             tidy();
         });
     }
@@ -628,6 +551,7 @@ public final class StoreLoop implements AutoCloseable {
     public void close() {
         boolean neverRan = !closed && thread.getState() == Thread.State.NEW;
         closed = true;
+        store.stopSalvage();
         LockSupport.unpark(thread);
         if (neverRan) {
             run(); // Writes what it was given, and closes the files.

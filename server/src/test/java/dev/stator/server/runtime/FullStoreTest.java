@@ -47,8 +47,8 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     }
 
     @Override
-    public int storeLost() {
-        throw new AssertionError("a full disk is no damage");
+    public int shards() {
+        return 1;
     }
 
     @BeforeEach

@@ -9,7 +9,6 @@ import dev.stator.core.node.ShardPort;
 import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
@@ -33,7 +32,6 @@ import dev.stator.replication.Timing;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.SimulatedDisk;
-import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.wal.SharedWal;
@@ -167,8 +165,7 @@ class ShardRunnerTest {
         public void flushed(Map<Long, Long> lsns) {}
 
         @Override
-        public int storeLost() {
-            runner.onStoreLost();
+        public int shards() {
             return 1;
         }
 
@@ -415,30 +412,6 @@ class ShardRunnerTest {
         assertThat(flushed.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
         runner.onFlushed(Map.of(GROUP.value(), 1L));
         assertThat(status().baseLsn()).isOne();
-    }
-
-    @Test
-    void aStoreThatIsLostIsReplacedByOneThatKnowsItsReplicasToBeVoid() throws Exception {
-        SlowDisk damaged = new SlowDisk();
-        damaged.damage = new CorruptStoreException("a block");
-        damaged.flushes.release(1_000);
-        node.storeLoop =
-                new StoreLoop(
-                        "store",
-                        StoreLoopTest.stores(damaged, node.changes),
-                        StoreLoopTest.bounds(StoreLoop.GATHER_NANOS_MAX),
-                        node,
-                        failure::complete);
-        follow();
-        CompletableFuture<Boolean> isVoid = new CompletableFuture<>();
-
-        runner.flushStore(() ->
-                isVoid.complete(
-                        StorePosition.VOID.equals(damaged.appliedPositions().get(GROUP.value()))));
-        node.storeLoop.start();
-
-        assertThat(isVoid.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
-        assertThat(status().whole()).isFalse();
     }
 
     @Test

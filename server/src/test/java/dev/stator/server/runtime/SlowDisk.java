@@ -1,11 +1,9 @@
 package dev.stator.server.runtime;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
-import dev.stator.storage.store.CorruptStoreException;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.storage.store.ItemVisitor;
 import dev.stator.storage.store.MemoryPartitionStore;
 import dev.stator.storage.store.PartitionStore;
@@ -23,9 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A store whose flushes end when they are let. */
 final class SlowDisk implements PartitionStore {
-    private volatile MemoryPartitionStore memory = new MemoryPartitionStore();
-    final AtomicInteger replacements = new AtomicInteger();
-    volatile @Nullable CorruptStoreException damage;
+    final MemoryPartitionStore memory = new MemoryPartitionStore();
     final Semaphore begun = new Semaphore(0);
     final Semaphore flushes = new Semaphore(0);
     final Semaphore stands = new Semaphore(1);
@@ -37,7 +33,6 @@ final class SlowDisk implements PartitionStore {
     volatile boolean findsNoRoomAtFirst;
 
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
-    volatile boolean damagedForWrites;
     volatile boolean isCold;
     volatile boolean replaced;
     volatile boolean flushing;
@@ -55,21 +50,17 @@ final class SlowDisk implements PartitionStore {
         if (broken) {
             throw new IOException("the disk is full");
         }
-        CorruptStoreException found = damage;
-        if (found != null) {
-            throw found;
-        }
         return flushed;
     }
 
     @Override
-    public void replace(IOException found) {
-        assertThat(found).matches(given -> damagedForWrites || given.equals(damage));
-        damage = null;
-        memory = new MemoryPartitionStore();
-        replaced = true;
-        damagedForWrites = false;
-        replacements.incrementAndGet();
+    public StoreRanges damage() {
+        return memory.damage();
+    }
+
+    @Override
+    public void forget(StoreRanges damage) {
+        memory.forget(damage);
     }
 
     @Override
@@ -88,12 +79,6 @@ final class SlowDisk implements PartitionStore {
         }
     }
 
-    private void checkSound() throws CorruptStoreException {
-        if (damagedForWrites) {
-            throw new CorruptStoreException("a block");
-        }
-    }
-
     @Override
     public void close() throws IOException {
         closedWhileFlushing = flushing;
@@ -103,7 +88,6 @@ final class SlowDisk implements PartitionStore {
 
     @Override
     public void write(List<StoreBatch> written) throws IOException {
-        checkSound();
         checkRoom("write");
         stands.acquireUninterruptibly();
         written.forEach(batch -> writes.addAndGet(batch.writes().size()));
@@ -133,7 +117,6 @@ final class SlowDisk implements PartitionStore {
 
     @Override
     public void ingest(StoreFile file) throws IOException {
-        checkSound();
         checkRoom("ingest");
         memory.ingest(file);
     }

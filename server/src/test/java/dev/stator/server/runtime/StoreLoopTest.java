@@ -7,6 +7,7 @@ import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
@@ -17,14 +18,11 @@ import dev.stator.storage.changelog.ChangeLogOptions;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.SimulatedDisk;
-import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.PartitionStore;
-import dev.stator.storage.store.StoreException;
 import dev.stator.storage.store.StoreFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreLoopTest {
     private static final long GROUP = 7;
@@ -126,8 +123,7 @@ class StoreLoopTest {
                     }
 
                     @Override
-                    public int storeLost() {
-                        news.add("lost");
+                    public int shards() {
                         return shards;
                     }
                 },
@@ -380,25 +376,6 @@ class StoreLoopTest {
         assertThat(news).containsExactly("applied 1");
     }
 
-    @Test
-    void aDamagedStoreIsReplacedOnceItsShardHasGivenItUp() throws Exception {
-        store.damage = new CorruptStoreException("a block");
-        store.flushes.release();
-        apply(1);
-        assertThat(next()).isEqualTo("applied 1");
-        flush("asked");
-        assertThat(next()).isEqualTo("lost");
-        apply(2); // The shard does not know yet.
-        loop.giveUp(0, () -> apply(3));
-        assertThat(next()).isEqualTo("applied 3");
-        assertThat(store.replacements).hasValue(1);
-        assertThat(store.get(KEY)).containsExactly(3);
-        store.flushes.release();
-        assertThat(next()).isEqualTo("flushed 3");
-        assertThat(next()).isEqualTo("asked");
-        assertThat(failure).isNotDone();
-    }
-
     private static StoreBatch row(long lsn, int key, byte[] value) {
         return new StoreBatch(
                 GROUP, lsn, List.of(new StoreWrite.Put(new byte[] {(byte) key}, value)), List.of());
@@ -507,94 +484,11 @@ class StoreLoopTest {
         }
     }
 
-    /** A write meets damage. */
-    private void loseStore() throws InterruptedException {
-        store.damagedForWrites = true;
-        apply(1);
-        assertThat(next()).isEqualTo("lost");
-    }
-
-    @Test
-    void aNewStoreGetsOnlyWhatEachShardGaveSinceItKnewOfTheLoss() throws Exception {
-        shards = 2;
-        for (int loss = 1; loss <= 2; loss++) {
-            loseStore();
-
-            loop.apply(0, row(2, 2, KEY));
-            loop.giveUp(0, () -> {});
-            loop.apply(1, row(3, 3, KEY));
-            loop.ingest(file());
-            loop.giveUp(1, () -> loop.apply(1, row(4, 4, KEY)));
-            loop.hasten(Urgency.NOW);
-
-            assertThat(next()).isEqualTo("applied 4");
-            List<Byte> keys = new ArrayList<>();
-            store.scan(new StoreRange(new byte[0], new byte[] {9}), (key, _) -> keys.add(key[0]));
-            assertThat(keys).containsExactly((byte) 4);
-            assertThat(loop.behindNanos()).isZero();
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void whatWaitedForADamagedStoreIsNeitherWrittenNorTold(boolean foundByAFile) throws Exception {
-        SlowDisk other = new SlowDisk();
-        other.damagedForWrites = foundByAFile;
-        other.damage = new CorruptStoreException("a block");
-        try (StoreLoop patient = loop(other, Long.MAX_VALUE / 4)) {
-            patient.start();
-            if (foundByAFile) {
-                patient.ingest(file());
-            } else {
-                patient.flush(() -> {});
-                other.begun.acquire();
-            }
-            patient.apply(1, row(1, 1, KEY));
-            other.flushes.release(1_000);
-            assertThat(next()).isEqualTo("lost");
-
-            patient.giveUp(0, () -> patient.apply(0, row(2, 2, KEY)));
-            patient.hasten(Urgency.NOW);
-
-            assertThat(next()).isEqualTo("applied 2");
-            assertThat(other.get(KEY)).isNull();
-        }
-        assertThat(news).doesNotContain("applied 1");
-    }
-
-    @Test
-    void aFlushOfAStoreThatWasLostMeanwhileIsNotTold() throws Exception {
-        apply(5);
-        flush("asked");
-        assertThat(next()).isEqualTo("applied 5");
-        store.begun.acquire();
-        loseStore();
-
-        loop.giveUp(0, () -> apply(2));
-        store.flushes.release(2);
-
-        assertThat(next()).isEqualTo("applied 2");
-        assertThat(next()).isEqualTo("flushed 2");
-        assertThat(next()).isEqualTo("asked");
-    }
-
-    @Test
-    void aStoreThatIsDamagedAgainAndAgainStopsTheNode() throws Exception {
-        for (int loss = 1; loss <= 3; loss++) {
-            loseStore();
-            loop.giveUp(0, () -> apply(2));
-            assertThat(next()).isEqualTo("applied 2");
-        }
-        loseStore();
-        loop.giveUp(0, () -> {});
-
-        assertThat(failure.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(StoreException.class);
-    }
-
     @Test
     void theFilesOfADamagedStoreAreKeptUntilNoReplicaIsVoid() throws Exception {
         store.flushes.release(1_000);
         store.replaced = true;
+        loop.disown(0, StoreRanges.NONE);
         loop.apply(0, StorePosition.voiding(new GroupId(GROUP)));
         loop.apply(0, new StoreBatch(GROUP + 1, 1, List.of(), List.of()));
         loop.flush(() -> news.add("kept: " + store.replaced));
@@ -604,6 +498,41 @@ class StoreLoopTest {
         loop.flush(() -> news.add("kept: " + store.replaced));
 
         awaitNews("kept: false");
+    }
+
+    /** Its replicas may be about to say that they are void. */
+    @Test
+    void theFilesOfADamagedStoreAreKeptUntilEveryShardHasStarted() throws Exception {
+        store.flushes.release(1_000);
+        store.replaced = true;
+        shards = 2;
+        loop.disown(0, StoreRanges.NONE);
+        loop.flush(() -> news.add("kept: " + store.replaced));
+        awaitNews("kept: true");
+
+        loop.disown(1, StoreRanges.NONE);
+        loop.flush(() -> news.add("kept: " + store.replaced));
+
+        awaitNews("kept: false");
+    }
+
+    @Test
+    void damageIsForgottenOnceEveryShardHasDisownedAllOfIt() throws Exception {
+        store.flushes.release(1_000);
+        store.replaced = true;
+        shards = 2;
+        store.memory.lose(StoreRange.of(KEY));
+        loop.disown(0, store.damage());
+        loop.disown(1, StoreRanges.NONE);
+        loop.flush(() -> news.add("kept: " + store.replaced));
+        awaitNews("kept: true");
+        assertThat(store.damage().contains(KEY)).isTrue();
+
+        loop.disown(1, store.damage());
+        loop.flush(() -> news.add("kept: " + store.replaced));
+
+        awaitNews("kept: false");
+        assertThat(store.get(KEY)).isNull();
     }
 
     @Test

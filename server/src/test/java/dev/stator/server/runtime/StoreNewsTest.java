@@ -59,8 +59,8 @@ class StoreNewsTest {
         }
 
         @Override
-        public int storeLost() {
-            throw new AssertionError("the store is sound");
+        public int shards() {
+            return 1;
         }
 
         private void check(

@@ -6,6 +6,7 @@ import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.NodeRole;
@@ -151,6 +152,10 @@ public final class AtRestChecker {
         for (SimulatedNode node : nodes) {
             if (node.openViews() > 0) {
                 return Optional.of(node.name() + " has open views of its store");
+            }
+            boolean repairs = cluster.setup().usual().snapshotLevel() >= FeatureLevel.REPAIRS;
+            if (repairs && !node.store().damage().isEmpty()) {
+                return Optional.of(node.name() + " has damage: " + node.store().damage());
             }
             if (node.damaged()) {
                 continue;

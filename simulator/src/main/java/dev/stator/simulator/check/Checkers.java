@@ -227,6 +227,12 @@ public final class Checkers implements ClusterObserver {
     }
 
     @Override
+    public void repaired(SimulatedNode node, StoreBatch batch) {
+        simulation.happened(RareEvent.RANGE_REPAIRED);
+        log.snapshots().repaired(node, batch);
+    }
+
+    @Override
     public void filled(SimulatedNode node, GroupId group) {
         log.snapshots().filled(node, group);
     }
@@ -238,9 +244,7 @@ public final class Checkers implements ClusterObserver {
 
     @Override
     public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
-        if (node.damaged()) {
-            simulation.happened(RareEvent.REPLICA_STOPPED);
-        } else if (!reason.equals("dropped")) {
+        if (!reason.equals("dropped")) {
             violations.add(
                     "invariants",
                     "the replica of %s on %s stopped: %s".formatted(group, node.name(), reason));

@@ -63,6 +63,7 @@ public final class LevelChecker implements ShardWatch {
             case AdminMessage.AdminAnswer(var _, AdminMessage.AdminResponse.NamedStream _),
                     AdminMessage.AdminAnswer(var _, AdminMessage.AdminResponse.Tags _) ->
                     9;
+            case SnapshotMessage.RowsWanted _, SnapshotMessage.RowsFound _ -> 9;
             case IndexMessage.AskLog _,
                     IndexMessage.LogTold _,
                     IndexMessage.ListEntries _,

@@ -100,6 +100,22 @@ final class SnapshotChecker {
         }
     }
 
+    /** The batch must give its range the rows that the log has made up to its position. */
+    void repaired(SimulatedNode node, StoreBatch batch) {
+        StoreRange range = batch.rangeDeletes().getFirst().range();
+        NavigableMap<byte[], Integer> given = new TreeMap<>(Arrays::compareUnsigned);
+        for (StoreWrite row : batch.writes()) {
+            given.put(row.key(), Arrays.hashCode(((StoreWrite.Put) row).value().toArray()));
+        }
+        if (!given.equals(
+                rowsAt(batch.groupId(), batch.appliedLsn()).subMap(range.from(), range.to()))) {
+            violations.add(
+                    NAME,
+                    "a repair of group %d on %s is not what the log has made up to LSN %d"
+                            .formatted(batch.groupId(), node.name(), batch.appliedLsn()));
+        }
+    }
+
     private NavigableMap<byte[], Integer> rowsAt(long group, long lsn) {
         NavigableMap<Long, Effect> log = effects.getOrDefault(group, new TreeMap<>());
         Long parent = parents.get(group);

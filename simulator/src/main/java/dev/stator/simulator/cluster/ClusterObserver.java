@@ -26,6 +26,9 @@ public interface ClusterObserver {
     /** A replica has handed a batch of changes to the node's store. */
     void applied(SimulatedNode node, StoreBatch batch);
 
+    /** A replica has handed the store a batch that replaces a damaged range. */
+    default void repaired(SimulatedNode node, StoreBatch batch) {}
+
     /** The node's store has all of a snapshot, and nothing that follows it. */
     default void filled(SimulatedNode node, GroupId group) {}
 

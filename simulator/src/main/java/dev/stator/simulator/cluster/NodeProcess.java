@@ -6,6 +6,7 @@ import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -259,9 +260,9 @@ final class NodeProcess {
         return admin;
     }
 
-    /** Every replica gives up what it has in the store, and waits for a snapshot. */
-    void loseStore() {
-        shards.forEach(ShardProcess::onStoreLost);
+    /** See {@link dev.stator.core.node.ShardPort#disownDamage}. */
+    void disown(int shard, StoreRanges damage) {
+        storeProcess().disown(shard, shards.size(), damage);
     }
 
     MemDs memDs() {

@@ -12,6 +12,7 @@ import dev.stator.core.node.StorageShard;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
@@ -19,7 +20,6 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
-import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
@@ -29,7 +29,7 @@ import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.plant.ShardGate;
 import dev.stator.simulator.plant.ShardPlant;
 import dev.stator.storage.changelog.ChangeVisitor;
-import dev.stator.storage.store.CorruptItemException;
+import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.StoreReader;
 import dev.stator.storage.store.StoreView;
 import java.io.IOException;
@@ -294,10 +294,6 @@ final class ShardProcess implements ShardPort {
         });
     }
 
-    void onStoreLost() {
-        event(shard::onStoreLost);
-    }
-
     void checkpoint(GroupId group) {
         event(now -> shard.checkpoint(group, now));
     }
@@ -310,9 +306,6 @@ final class ShardProcess implements ShardPort {
         watches.forEach(watch -> watch.leaving(sent));
         process.node().cluster().network().send(sent);
         inFlight.leaving(envelope);
-        if (envelope.message() instanceof Message.Replication(var _, GroupMessage.Prepare _)) {
-            process.node().campaigns(process);
-        }
     }
 
     @Override
@@ -348,6 +341,30 @@ final class ShardProcess implements ShardPort {
         } else if (voided.remove(batch.groupId()) && !batch.removesPosition()) {
             filled = new GroupId(batch.groupId());
         }
+    }
+
+    @Override
+    public void repairStore(StoreBatch batch) {
+        process.node().cluster().observer().repaired(process.node(), batch);
+        process.storeProcess().apply(index, batch);
+    }
+
+    @Override
+    public StoreRanges damage() {
+        return process.store().damage();
+    }
+
+    @Override
+    public void disownDamage(StoreRanges damage) {
+        process.disown(index, damage);
+    }
+
+    @Override
+    public void undecodable(GroupId group, byte[] key, String detail) {
+        process.node()
+                .cluster()
+                .observer()
+                .failed(process.node(), new IllegalStateException(detail));
     }
 
     @Override
@@ -446,7 +463,7 @@ final class ShardProcess implements ShardPort {
                                     ended(number);
                                     event(_ -> then.accept(result));
                                 });
-                    } catch (CorruptItemException e) {
+                    } catch (CorruptStoreException e) {
                         process.after(
                                 0,
                                 () -> event(_ -> damaged.accept(String.valueOf(e.getMessage()))));

@@ -61,9 +61,6 @@ public final class SimulatedNode {
 
     private static final Latency START = Latency.micros(1_000, 60_000);
 
-    /** The first bits of a stored item, and all where it has fewer. */
-    private static final int BITS_FLIPPED_AMONG = 160;
-
     private static final long LAST_TABLE = Long.MAX_VALUE;
 
     /** From the first key to the last that a store may hold. */
@@ -100,7 +97,6 @@ public final class SimulatedNode {
 
     private NodeList known;
     private boolean damaged;
-    private boolean losesStoreInCampaign;
     private boolean lost;
 
     /** What the disk durably held at one moment. */
@@ -307,7 +303,6 @@ public final class SimulatedNode {
     /** No fault of the disk comes any more. */
     public void disarm() {
         disk.disarm();
-        losesStoreInCampaign = false;
     }
 
     /** Starts the process; it takes part after a while. */
@@ -539,42 +534,17 @@ public final class SimulatedNode {
         }
     }
 
-    /** Flips a bit of any item of the store. */
-    public void flipBitOfStore() {
-        List<byte[]> keys = new ArrayList<>();
-        List<Integer> bits = new ArrayList<>();
-        try {
-            store.scan(
-                    WHOLE_STORE,
-                    (key, value) -> {
-                        keys.add(key);
-                        bits.add(Math.min(BITS_FLIPPED_AMONG, value.length * Byte.SIZE));
-                        return true;
-                    });
-        } catch (IOException e) {
-            return; // Damaged already.
-        }
-        if (!keys.isEmpty()) {
-            damaged = true;
-            int chosen = random.nextInt(keys.size());
-            store.flipBit(keys.get(chosen), random.nextInt(bits.get(chosen)));
-            simulation().happened(RareEvent.STORE_BIT_FLIPPED);
-        }
+    /** Its store has damage that may stay, as it does below the feature level of repairs. */
+    public void keepsDamage() {
+        damaged = true;
     }
 
-    /** The store is found to be damaged as a whole as soon as one of its replicas campaigns. */
-    public void loseStoreInCampaign() {
-        losesStoreInCampaign = true;
-    }
-
-    /** A replica asks for promises. */
-    void campaigns(NodeProcess campaigning) {
-        if (losesStoreInCampaign && campaigning == process) {
-            losesStoreInCampaign = false;
+    /** A node that is down finds a store that cannot be opened, and begins an empty one. */
+    public void loseStore() {
+        if (process == null) {
             damaged = true;
-            simulation().happened(RareEvent.STORE_LOST_IN_CAMPAIGN);
-            simulation().note("the store of " + name() + " is lost in a campaign");
-            campaigning.after(0, campaigning::loseStore);
+            store = new MemoryPartitionStore();
+            simulation().happened(RareEvent.STORE_LOST);
         }
     }
 

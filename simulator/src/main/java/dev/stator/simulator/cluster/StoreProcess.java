@@ -3,6 +3,7 @@ package dev.stator.simulator.cluster;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
@@ -54,6 +55,8 @@ final class StoreProcess {
 
     private record Ingest(StoreFile file) implements Task {}
 
+    private record Disown(int shard, int shards, StoreRanges damage) implements Task {}
+
     private record Flush(Runnable then) implements Task {}
 
     private final NodeProcess process;
@@ -62,6 +65,7 @@ final class StoreProcess {
     private final SplittableRandom random;
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
     private final List<Runnable> flushesAskedFor = new ArrayList<>();
+    private final Map<Integer, StoreRanges> disowned = new TreeMap<>();
     private boolean busy;
     private boolean hastened;
 
@@ -90,6 +94,23 @@ final class StoreProcess {
 
     void flush(Runnable then) {
         submit(new Flush(then));
+    }
+
+    void disown(int shard, int shards, StoreRanges damage) {
+        if (damage.isEmpty()) {
+            disowned.remove(shard);
+        } else {
+            submit(new Disown(shard, shards, damage));
+        }
+    }
+
+    private void take(Disown said) {
+        disowned.put(said.shard(), said.damage());
+        if (disowned.size() == said.shards()
+                && disowned.values().stream().allMatch(store.damage()::equals)) {
+            store.forget(said.damage());
+            process.node().simulation().happened(RareEvent.DAMAGE_FORGOTTEN);
+        }
     }
 
     /** The change log alone. */
@@ -178,6 +199,9 @@ final class StoreProcess {
                 throw new UncheckedIOException(e);
             }
             process.node().simulation().happened(RareEvent.FILE_INGESTED);
+        }
+        if (task instanceof Disown said) {
+            take(said);
         }
         if (task instanceof Flush(Runnable then)) {
             flushesAskedFor.add(then);

@@ -16,7 +16,7 @@ public enum Fault {
     DISK("a write or a sync fails, which stops the node"),
     DAMAGE(
             "bits flip on one machine's disk, or it is emptied or put back to an older copy; the"
-                    + " machine may be lost for good"),
+                    + " machine may be lost for good; the stores of two others are damaged at once"),
     DRIFT("clocks run wrong and jump beyond the bound; what rests on leases is not checked then"),
     FULL("the disks of one, two or all machines are full for some seconds"),
     JUMP("the wall clocks of one or all machines are hours ahead or behind for some seconds");

@@ -1,6 +1,5 @@
 package dev.stator.simulator.fault;
 
-import dev.stator.core.node.ReplicaStatus;
 import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -31,11 +30,14 @@ final class Machines {
     /** The one whose disk is damaged, so that a quorum stays whole whatever becomes of it. */
     private final SimulatedNode victim;
 
+    private final StoreDamage stores;
+
     Machines(SimulatedCluster cluster, SplittableRandom random) {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.random = random;
         this.victim = anyNode();
+        this.stores = new StoreDamage(cluster, victim, random);
     }
 
     private SimulatedNode anyNode() {
@@ -54,6 +56,7 @@ final class Machines {
             }
             node.start();
         }
+        stores.reveal();
     }
 
     // ---- Crashes
@@ -166,52 +169,49 @@ final class Machines {
 
     void damage() {
         victim.copyDisk();
-        switch (random.nextInt(8)) {
+        if (stores.othersHaveDamage()) {
+            return; // The victim may have the last sound copy of something.
+        }
+        switch (random.nextInt(12)) {
             case 0, 1 -> damageLog();
-            case 2, 3 -> damageStore();
-            case 7 -> damageCandidate();
-            case 4 -> {
-                simulation.note("the directory of " + victim.name() + " is emptied");
-                victim.crash(SimulatedNode.Crash.POWER);
-                victim.wipe();
-                if (random.nextInt(4) != 0 && victim.replaceDisk()) {
-                    simulation.note(victim.name() + " gets a new disk");
-                }
+            case 2, 3 -> stores.damageVictim();
+            case 4 -> emptyDirectory();
+            case 5, 6 -> putCopyBack();
+            case 7 -> {
+                simulation.note("the store of " + victim.name() + " is lost");
+                victim.crash(SimulatedNode.Crash.PROCESS);
+                victim.loseStore();
                 restartLater(victim);
             }
-            default -> putCopyBack();
+            case 8, 9 -> stores.damageTwo();
+            default -> {
+                if (stores.damageTwo()) {
+                    simulation.happened(RareEvent.TWO_DAMAGED_BESIDE_LOST_DISK);
+                    emptyDirectory();
+                }
+            }
         }
+    }
+
+    private void emptyDirectory() {
+        simulation.note("the directory of " + victim.name() + " is emptied");
+        victim.crash(SimulatedNode.Crash.POWER);
+        victim.wipe();
+        if (random.nextInt(4) != 0 && victim.replaceDisk()) {
+            simulation.note(victim.name() + " gets a new disk");
+        }
+        restartLater(victim);
     }
 
     /** Often the node is started anew right after it, so that the log is read. */
     private void damageLog() {
         if (!victim.flipBitOfLog()) {
-            damageStore();
+            stores.damageVictim();
             return;
         }
         simulation.note("a bit of the log of " + victim.name() + " flips");
         if (random.nextBoolean()) {
             kill(victim, 1_000);
-        }
-    }
-
-    private void damageStore() {
-        simulation.note("a bit of the store of " + victim.name() + " flips");
-        victim.flipBitOfStore();
-    }
-
-    /**
-     * Its store is found damaged as soon as it asks for promises, which a leader's end brings
-     * about.
-     */
-    private void damageCandidate() {
-        simulation.note("the store of " + victim.name() + " will be lost in a campaign");
-        victim.loseStoreInCampaign();
-        for (SimulatedNode node : cluster.nodes()) {
-            if (node != victim && node.replicas().stream().anyMatch(ReplicaStatus::leads)) {
-                kill(node, 5_000);
-                return;
-            }
         }
     }
 

@@ -4,6 +4,7 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -24,8 +25,9 @@ public final class MemoryPartitionStore implements PartitionStore {
     public static final int UNFLUSHED_WRITES_MAX = 10_000;
 
     /** Items and positions, each with its checksum, as they were after some write. */
-    record State(PersistentMap<KeptValue> items, PersistentMap<byte[]> positions) {
-        static final State EMPTY = new State(PersistentMap.empty(), PersistentMap.empty());
+    record State(PersistentMap<KeptValue> items, PersistentMap<byte[]> positions, Holes holes) {
+        static final State EMPTY =
+                new State(PersistentMap.empty(), PersistentMap.empty(), Holes.NONE);
 
         State apply(StoreBatch batch) {
             PersistentMap<KeptValue> changed = items;
@@ -37,11 +39,12 @@ public final class MemoryPartitionStore implements PartitionStore {
                     with(changed, batch.writes()),
                     batch.removesPosition()
                             ? positions.without(group)
-                            : positions.with(group, StoredPosition.value(group, batch)));
+                            : positions.with(group, StoredPosition.value(group, batch)),
+                    holes.after(List.of(batch)));
         }
 
         State with(List<StoreWrite> rows) {
-            return new State(with(items, rows), positions);
+            return new State(with(items, rows), positions, holes);
         }
 
         private static PersistentMap<KeptValue> with(
@@ -69,6 +72,7 @@ public final class MemoryPartitionStore implements PartitionStore {
     }
 
     private final UseGuard guard = new UseGuard("the store");
+    private final FailedKeys failed = new FailedKeys();
     // The states after the writes that are not durable yet, in their order; the last is current.
     private final ArrayDeque<State> unflushed = new ArrayDeque<>();
     private State durable;
@@ -101,6 +105,7 @@ public final class MemoryPartitionStore implements PartitionStore {
                 state = state.apply(batch);
             }
             current = state;
+            failed.written(batches);
             unflushed.addLast(state);
             writes++;
             if (unflushed.size() > UNFLUSHED_WRITES_MAX) {
@@ -162,7 +167,37 @@ public final class MemoryPartitionStore implements PartitionStore {
         }
         byte[] damaged = stored.encode();
         damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
-        current = new State(current.items.with(key, KeptValue.parse(damaged)), current.positions);
+        amend(
+                new State(
+                        current.items.with(key, KeptValue.parse(damaged)),
+                        current.positions,
+                        current.holes));
+    }
+
+    /** Loses the rows of a range, as a salvage of damaged files does; for tests. */
+    public synchronized void lose(StoreRange range) {
+        amend(
+                new State(
+                        current.items.without(range),
+                        current.positions,
+                        current.holes.with(range)));
+    }
+
+    @Override
+    public StoreRanges damage() {
+        return failed.with(current.holes);
+    }
+
+    @Override
+    public synchronized void forget(StoreRanges damage) {
+        failed.forget(damage);
+        Holes left = new Holes(current.holes.keys().without(damage));
+        amend(new State(current.items, current.positions, left));
+    }
+
+    /** The change becomes a part of the last write. */
+    private void amend(State changed) {
+        current = changed;
         if (unflushed.isEmpty()) {
             durable = current;
         } else {
@@ -181,7 +216,7 @@ public final class MemoryPartitionStore implements PartitionStore {
     public byte @Nullable [] get(byte[] key) throws IOException {
         guard.enter();
         try {
-            return get(current.items, key);
+            return get(current, key);
         } finally {
             guard.leave();
         }
@@ -196,7 +231,7 @@ public final class MemoryPartitionStore implements PartitionStore {
     public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try {
-            current.items.forEach(range, checking(visitor));
+            scan(current, range, true, visitor);
         } finally {
             guard.leave();
         }
@@ -206,20 +241,41 @@ public final class MemoryPartitionStore implements PartitionStore {
     public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try {
-            current.items.forEachReverse(range, checking(visitor));
+            scan(current, range, false, visitor);
         } finally {
             guard.leave();
         }
     }
 
-    private static byte @Nullable [] get(PersistentMap<KeptValue> items, byte[] key)
-            throws IOException {
-        KeptValue stored = items.get(key);
-        return stored == null ? null : stored.read(key);
+    private byte @Nullable [] get(State state, byte[] key) throws IOException {
+        KeptValue stored = state.items.get(key);
+        return state.holes.checked(key, stored == null ? null : read(key, stored));
     }
 
-    private static PersistentMap.Visitor<KeptValue, IOException> checking(ItemVisitor visitor) {
-        return (key, stored) -> visitor.visit(key.clone(), stored.read(key));
+    private void scan(State state, StoreRange range, boolean forward, ItemVisitor visitor)
+            throws IOException {
+        state.holes.scan(
+                range,
+                forward,
+                visitor,
+                (part, visit) -> {
+                    PersistentMap.Visitor<KeptValue, IOException> checking =
+                            (key, stored) -> visit.visit(key.clone(), read(key, stored));
+                    if (forward) {
+                        state.items.forEach(part, checking);
+                    } else {
+                        state.items.forEachReverse(part, checking);
+                    }
+                });
+    }
+
+    private byte[] read(byte[] key, KeptValue stored) throws CorruptItemException {
+        try {
+            return stored.read(key);
+        } catch (CorruptItemException e) {
+            failed.note(key);
+            throw e;
+        }
     }
 
     @Override
@@ -299,7 +355,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         public byte @Nullable [] get(byte[] key) throws IOException {
             viewGuard.enter();
             try {
-                return MemoryPartitionStore.get(state.items, key);
+                return MemoryPartitionStore.this.get(state, key);
             } finally {
                 viewGuard.leave();
             }
@@ -309,7 +365,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try {
-                state.items.forEach(range, checking(visitor));
+                MemoryPartitionStore.this.scan(state, range, true, visitor);
             } finally {
                 viewGuard.leave();
             }
@@ -319,7 +375,7 @@ public final class MemoryPartitionStore implements PartitionStore {
         public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try {
-                state.items.forEachReverse(range, checking(visitor));
+                MemoryPartitionStore.this.scan(state, range, false, visitor);
             } finally {
                 viewGuard.leave();
             }

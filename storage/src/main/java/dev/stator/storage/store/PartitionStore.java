@@ -2,6 +2,7 @@ package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -82,22 +83,28 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
      */
     void ingest(StoreFile file) throws IOException;
 
-    /**
-     * Puts an empty store in the place of this one, whose content is damaged. Waits for reads under
-     * way and for open views.
-     *
-     * @throws IOException where that cannot be done, as with a store that has no files
-     */
-    default void replace(IOException damage) throws IOException {
-        throw damage;
+    /** The keys that are known to be unreadable, until a range delete covers them. Never waits. */
+    default StoreRanges damage() {
+        return StoreRanges.NONE;
     }
 
-    /** Whether there was damage, and {@link #whole} was not called since. */
+    /** No replica has these damaged keys: from now on the store is taken to have no rows there. */
+    default void forget(StoreRanges damage) throws IOException {}
+
+    /** Whether a damaged file was met, and {@link #damage} may lack its keys. Never waits. */
+    default boolean isBeingSalvaged() {
+        return false;
+    }
+
+    /** The store is about to be closed: writes and flushes fail rather than wait for a salvage. */
+    default void stopSalvage() {}
+
+    /** Whether damaged files were set aside, and are still kept. */
     default boolean wasReplaced() {
         return false;
     }
 
-    /** All that was there before a replacement is there again: nothing more is kept of it. */
+    /** Every replica has its items, durably: unless there is damage, the files set aside can go. */
     default void whole() throws IOException {}
 
     /**

@@ -4,14 +4,15 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.storage.disk.FileDisk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,11 +52,6 @@ public final class RocksPartitionStore implements PartitionStore {
     private static final MemoryRead.OnDisk ON_DISK = new MemoryRead.OnDisk();
     private static final byte[] POSITIONS = "positions".getBytes(StandardCharsets.US_ASCII);
 
-    /** What a change takes in a batch of RocksDB besides key and value, the checksum included. */
-    private static final int WRITE_OVERHEAD_BYTES = 24;
-
-    private static final int RESERVED_BYTES_MAX = 16 << 20;
-
     private static final long ROOM_MILLIS_MAX = 60_000;
     private static final long ROOM_LOOK_MILLIS = 20;
 
@@ -80,6 +76,10 @@ public final class RocksPartitionStore implements PartitionStore {
     private final ReadOptions memoryReads =
             new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
     private final Map<Long, StorePosition> positions = new ConcurrentHashMap<>();
+    private final FailedKeys failed = new FailedKeys();
+
+    /** A reader takes them before it reads: they close after the rows are there. */
+    private volatile Holes holes = Holes.NONE;
 
     private RocksPartitionStore(
             Path directory, RocksSettings settings, RocksDB db, List<ColumnFamilyHandle> families) {
@@ -107,7 +107,7 @@ public final class RocksPartitionStore implements PartitionStore {
     public static RocksPartitionStore create(Path directory, RocksStoreOptions options)
             throws IOException {
         FileDisk.createDirectories(directory);
-        return open(directory, options, true);
+        return open(directory, options, Mode.CREATE);
     }
 
     /**
@@ -117,31 +117,47 @@ public final class RocksPartitionStore implements PartitionStore {
      */
     public static RocksPartitionStore open(Path directory, RocksStoreOptions options)
             throws IOException {
-        return open(directory, options, false);
+        return open(directory, options, Mode.EXISTING);
     }
 
-    private static RocksPartitionStore open(
-            Path directory, RocksStoreOptions options, boolean create) throws IOException {
+    /** Opens a store for reading alone, also where table files are damaged or missing. */
+    static RocksPartitionStore openDamaged(Path directory, RocksStoreOptions options)
+            throws IOException {
+        return open(directory, options, Mode.DAMAGED);
+    }
+
+    private enum Mode {
+        CREATE,
+        EXISTING,
+        DAMAGED
+    }
+
+    private static RocksPartitionStore open(Path directory, RocksStoreOptions options, Mode mode)
+            throws IOException {
         loadNativeLibrary();
         if (options.losesUnsynced()) {
             SyncedLengths.loseUnsynced(directory);
         }
-        RocksSettings settings = new RocksSettings(options, directory, create);
+        RocksSettings settings = new RocksSettings(options, directory, mode == Mode.CREATE);
         if (options.losesUnsynced()) {
             settings.note(new SyncedLengths(directory));
         }
         List<ColumnFamilyHandle> families = new ArrayList<>();
+        List<ColumnFamilyDescriptor> named =
+                List.of(
+                        new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.items),
+                        new ColumnFamilyDescriptor(POSITIONS, settings.positions));
+        String path = directory.toString();
         RocksDB db;
         try {
             db =
-                    RocksDB.open(
-                            settings.database,
-                            directory.toString(),
-                            List.of(
-                                    new ColumnFamilyDescriptor(
-                                            RocksDB.DEFAULT_COLUMN_FAMILY, settings.items),
-                                    new ColumnFamilyDescriptor(POSITIONS, settings.positions)),
-                            families);
+                    mode == Mode.DAMAGED
+                            ? RocksDB.openReadOnly(
+                                    settings.database.setParanoidChecks(false),
+                                    path,
+                                    named,
+                                    families)
+                            : RocksDB.open(settings.database, path, named, families);
         } catch (RocksDBException e) {
             settings.close();
             throw failure("opening " + directory, e);
@@ -165,7 +181,13 @@ public final class RocksPartitionStore implements PartitionStore {
         try (RocksIterator iterator = db.newIterator(positionsFamily, reads)) {
             for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
                 byte[] key = iterator.key();
-                found.put(StoredPosition.groupId(key), StoredPosition.read(key, iterator.value()));
+                if (Arrays.equals(key, Holes.KEY)) {
+                    holes = Holes.decode(iterator.value());
+                } else {
+                    found.put(
+                            StoredPosition.groupId(key),
+                            StoredPosition.read(key, iterator.value()));
+                }
             }
             iterator.status();
         } catch (RocksDBException e) {
@@ -176,19 +198,21 @@ public final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public void write(List<StoreBatch> batches) throws IOException {
-        Collection<StoreBatch> last = lastOfEachGroup(batches);
+        Collection<StoreBatch> last = Batches.lastOfEachGroup(batches);
+        Holes left = holes.after(batches);
         guard.enter();
-        try (WriteBatch writes = new WriteBatch(expectedBytes(batches))) {
+        try (WriteBatch writes = new WriteBatch(Batches.expectedBytes(batches))) {
             synchronized (space) {
                 for (int i = 0; i < batches.size(); i++) {
                     addRangeDeletes(batches.get(i), batches.subList(0, i), writes);
-                    addWrites(batches.get(i), writes);
+                    addWrites(batches.get(i).writes(), writes);
                 }
             }
             for (StoreBatch batch : last) {
                 addPosition(batch, writes);
             }
-            throttle.onWrite(writes.getDataSize(), deletes(batches));
+            addHoles(left, writes);
+            throttle.onWrite(writes.getDataSize(), Batches.deletes(batches));
             synchronized (adding) {
                 db.write(settings.write, writes);
             }
@@ -198,6 +222,8 @@ public final class RocksPartitionStore implements PartitionStore {
         } finally {
             guard.leave();
         }
+        holes = left;
+        failed.written(batches);
         for (StoreBatch batch : last) {
             if (batch.removesPosition()) {
                 positions.remove(batch.groupId());
@@ -208,37 +234,68 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    /** All batches are written together, so only the last position of a group is ever seen. */
-    private static Collection<StoreBatch> lastOfEachGroup(List<StoreBatch> batches) {
-        Map<Long, StoreBatch> last = new LinkedHashMap<>();
-        for (StoreBatch batch : batches) {
-            last.put(batch.groupId(), batch);
+    private void addHoles(Holes changed, WriteBatch writes) throws RocksDBException {
+        if (changed.equals(holes)) {
+            return;
         }
-        return last.values();
+        if (changed.keys().isEmpty()) {
+            writes.delete(positionsFamily, Holes.KEY);
+        } else {
+            writes.put(positionsFamily, Holes.KEY, changed.encode());
+        }
     }
 
-    private static int deletes(List<StoreBatch> batches) {
-        int deletes = 0;
-        for (StoreBatch batch : batches) {
-            for (StoreWrite write : batch.writes()) {
-                deletes += write instanceof StoreWrite.Delete ? 1 : 0;
-            }
-        }
-        return deletes;
+    Holes holes() {
+        return holes;
     }
 
-    /** For the batch to be built in one piece: its memory grows by being copied. */
-    private static int expectedBytes(List<StoreBatch> batches) {
-        long bytes = 0;
-        for (StoreBatch batch : batches) {
-            for (StoreWrite write : batch.writes()) {
-                bytes += WRITE_OVERHEAD_BYTES + write.key().length;
-                if (write instanceof StoreWrite.Put put) {
-                    bytes += put.value().length();
-                }
+    /** Writes rows and holes, and no position. By the thread that writes batches. */
+    void amend(List<StoreWrite> rows, Holes changed) throws IOException {
+        guard.enter();
+        try (WriteBatch writes = new WriteBatch()) {
+            synchronized (space) {
+                addWrites(rows, writes);
+            }
+            addHoles(changed, writes);
+            throttle.onWrite(writes.getDataSize(), 0);
+            db.write(settings.write, writes);
+            holes = changed;
+        } catch (RocksDBException e) {
+            throw failure("writing", e);
+        } finally {
+            guard.leave();
+        }
+    }
+
+    @Override
+    public StoreRanges damage() {
+        return failed.with(holes);
+    }
+
+    @Override
+    public void forget(StoreRanges damage) throws IOException {
+        amend(List.of(), new Holes(holes.keys().without(damage)));
+        failed.forget(damage);
+    }
+
+    /** A compaction that meets a damaged block ends all writes. */
+    void stopCompacting() {
+        if (guard.tryEnter()) {
+            try {
+                throttle.stopCompacting();
+            } finally {
+                guard.leave();
             }
         }
-        return (int) Math.min(bytes, RESERVED_BYTES_MAX);
+    }
+
+    boolean hasOnlyHoles() {
+        return !holes.keys().isEmpty()
+                && !scans.mayHaveRows(new StoreRange(new byte[0], DamageSearch.END));
+    }
+
+    boolean isOpen() {
+        return !guard.isClosed();
     }
 
     /**
@@ -252,20 +309,14 @@ public final class RocksPartitionStore implements PartitionStore {
         for (RangeDelete delete : batch.rangeDeletes()) {
             boolean beginsSnapshot = new StorePosition(batch.appliedLsn(), batch.state()).isVoid();
             StoreRange range = delete.range();
-            if (!beginsSnapshot || scans.mayHaveRows(range) || writesInto(range, before)) {
+            if (!beginsSnapshot || scans.mayHaveRows(range) || Batches.writesInto(range, before)) {
                 writes.deleteRange(items, range.from(), range.to());
             }
         }
     }
 
-    private static boolean writesInto(StoreRange range, List<StoreBatch> batches) {
-        return batches.stream()
-                .flatMap(batch -> batch.writes().stream())
-                .anyMatch(write -> range.contains(write.key()));
-    }
-
-    private void addWrites(StoreBatch batch, WriteBatch writes) throws RocksDBException {
-        for (StoreWrite write : batch.writes()) {
+    private void addWrites(List<StoreWrite> rows, WriteBatch writes) throws RocksDBException {
+        for (StoreWrite write : rows) {
             switch (write) {
                 case StoreWrite.Put(var key, var value) ->
                         writes.put(items, space.key(key), space.checksummed(key, value));
@@ -287,37 +338,46 @@ public final class RocksPartitionStore implements PartitionStore {
     public byte @Nullable [] get(byte[] key) throws IOException {
         guard.enter();
         try {
-            return get(key, reads);
+            return get(key, reads, holes);
         } finally {
             guard.leave();
         }
     }
 
-    private byte @Nullable [] get(byte[] key, ReadOptions options) throws IOException {
+    private byte @Nullable [] get(byte[] key, ReadOptions options, Holes lost) throws IOException {
         try {
             db.setPerfLevel(PerfLevel.ENABLE_COUNT);
             PerfContext counts = db.getPerfContext();
             long readBefore = counts.getBlockReadByte();
             byte[] stored = db.get(items, options, key);
             gets.count(counts.getBlockReadByte() - readBefore);
-            return decoded(key, stored);
+            return lost.checked(key, decoded(key, stored));
         } catch (RocksDBException e) {
+            if (isDamage(e)) {
+                failed.note(key);
+            }
             throw failure("reading", e);
         }
     }
 
-    private static byte @Nullable [] decoded(byte[] key, byte @Nullable [] stored)
+    private byte @Nullable [] decoded(byte[] key, byte @Nullable [] stored)
             throws CorruptItemException {
-        return stored == null ? null : ChecksummedValue.decode(key, stored);
+        try {
+            return stored == null ? null : ChecksummedValue.decode(key, stored);
+        } catch (CorruptItemException e) {
+            failed.note(key);
+            throw e;
+        }
     }
 
     @Override
     public MemoryRead getFromMemory(byte[] key) throws IOException {
         guard.enter();
         try {
+            Holes lost = holes;
             byte[] stored = db.get(items, memoryReads, key);
             gets.count(0);
-            return new MemoryRead.Known(decoded(key, stored));
+            return new MemoryRead.Known(lost.checked(key, decoded(key, stored)));
         } catch (RocksDBException e) {
             Status status = e.getStatus();
             if (status != null && status.getCode() == Status.Code.Incomplete) {
@@ -333,7 +393,7 @@ public final class RocksPartitionStore implements PartitionStore {
     public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = new ReadOptions()) {
-            scanRows(range, true, options, visitor);
+            scanSound(holes, range, true, options, visitor);
         } finally {
             guard.leave();
         }
@@ -343,9 +403,34 @@ public final class RocksPartitionStore implements PartitionStore {
     public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = new ReadOptions()) {
-            scanRows(range, false, options, visitor);
+            scanSound(holes, range, false, options, visitor);
         } finally {
             guard.leave();
+        }
+    }
+
+    /** Visits the rows that the files have, those in holes too, past the block cache. */
+    void scanStored(StoreRange range, ItemVisitor visitor) throws IOException {
+        guard.enter();
+        try (ReadOptions options = new ReadOptions().setFillCache(false)) {
+            scanRows(range, true, options, visitor);
+        } finally {
+            guard.leave();
+        }
+    }
+
+    private void scanSound(
+            Holes lost, StoreRange range, boolean forward, ReadOptions options, ItemVisitor visitor)
+            throws IOException {
+        try {
+            lost.scan(
+                    range,
+                    forward,
+                    visitor,
+                    (part, visit) -> scanRows(part, forward, options, visit));
+        } catch (CorruptItemException e) {
+            failed.note(e.key());
+            throw e;
         }
     }
 
@@ -398,7 +483,7 @@ public final class RocksPartitionStore implements PartitionStore {
     @Override
     public StoreView view() {
         guard.enter();
-        return new View(db.getSnapshot());
+        return new View(holes, db.getSnapshot());
     }
 
     @Override
@@ -482,7 +567,7 @@ public final class RocksPartitionStore implements PartitionStore {
                 throttle.flushing(() -> db.ingestExternalFile(items, paths, options));
             }
         } catch (RocksDBException e) {
-            mayBeRepeated = lacksRoom(e);
+            mayBeRepeated = lacksRoom(e) || isDamage(e);
             throw failure("ingesting a file", e);
         } finally {
             guard.leave();
@@ -615,10 +700,12 @@ public final class RocksPartitionStore implements PartitionStore {
 
     private final class View implements StoreView {
         private final UseGuard viewGuard = new UseGuard("the view");
+        private final Holes viewHoles;
         private final Snapshot snapshot;
         private final ReadOptions viewReads;
 
-        View(Snapshot snapshot) {
+        View(Holes viewHoles, Snapshot snapshot) {
+            this.viewHoles = viewHoles;
             this.snapshot = snapshot;
             this.viewReads = new ReadOptions().setSnapshot(snapshot);
         }
@@ -641,7 +728,7 @@ public final class RocksPartitionStore implements PartitionStore {
         public byte @Nullable [] get(byte[] key) throws IOException {
             viewGuard.enter();
             try {
-                return RocksPartitionStore.this.get(key, viewReads);
+                return RocksPartitionStore.this.get(key, viewReads, viewHoles);
             } finally {
                 viewGuard.leave();
             }
@@ -651,7 +738,7 @@ public final class RocksPartitionStore implements PartitionStore {
         public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try (ReadOptions options = scanOptions()) {
-                scanRows(range, true, options, visitor);
+                scanSound(viewHoles, range, true, options, visitor);
             } finally {
                 viewGuard.leave();
             }
@@ -661,7 +748,7 @@ public final class RocksPartitionStore implements PartitionStore {
         public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
             viewGuard.enter();
             try (ReadOptions options = scanOptions()) {
-                scanRows(range, false, options, visitor);
+                scanSound(viewHoles, range, false, options, visitor);
             } finally {
                 viewGuard.leave();
             }

@@ -4,6 +4,7 @@ import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -28,6 +29,7 @@ final class RocksStoreFile implements StoreFile {
     private final WriteSpace space = new WriteSpace();
     private @Nullable SstFileWriter writer;
     private boolean discarded;
+    private byte[] firstKey = DamageSearch.END;
 
     /**
      * @param options of the store's items; freed with the file, as are the others
@@ -49,6 +51,23 @@ final class RocksStoreFile implements StoreFile {
         }
     }
 
+    /** Keeps the files that are being written at their paths, where a store was exchanged. */
+    static void moveAll(Path from, Path to) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(from, PREFIX + "*")) {
+            for (Path file : files) {
+                try {
+                    Files.move(file, to.resolve(file.getFileName()));
+                } catch (NoSuchFileException e) {
+                    LOG.debug("{} was discarded meanwhile", file);
+                }
+            }
+        }
+    }
+
+    synchronized byte[] firstKey() {
+        return firstKey;
+    }
+
     Path path() {
         return path;
     }
@@ -56,6 +75,9 @@ final class RocksStoreFile implements StoreFile {
     @Override
     public synchronized void append(List<StoreWrite> rows) throws IOException {
         try {
+            if (writer == null && !rows.isEmpty()) {
+                firstKey = rows.getFirst().key();
+            }
             SstFileWriter target = writer();
             for (StoreWrite row : rows) {
                 StoreWrite.Put put = (StoreWrite.Put) row;

@@ -1,10 +1,14 @@
 package dev.stator.storage.store;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the flushes, compactions and deletions of a RocksDB at its {@link BackgroundRate}. It has
@@ -15,6 +19,7 @@ final class RocksThrottle {
     /** Of files that wait to be deleted; further ones go at once. */
     static final long TRASH_BYTES_MAX = 512L << 20;
 
+    private static final Logger LOG = LoggerFactory.getLogger(RocksThrottle.class);
     private static final long LOOK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RocksDB db;
@@ -96,6 +101,21 @@ final class RocksThrottle {
     synchronized boolean hasRoom() throws RocksDBException {
         look();
         return !debt.lacksRoom();
+    }
+
+    /** RocksDB begins no compaction by itself any more, and stalls no write for the lack of one. */
+    void stopCompacting() {
+        for (ColumnFamilyHandle family : List.of(items, positions)) {
+            try {
+                db.setOptions(
+                        family,
+                        MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(true)
+                                .build());
+            } catch (RocksDBException e) {
+                LOG.warn("{} may go on compacting: {}", directory, e.getMessage());
+            }
+        }
     }
 
     /** The store has no clients any more. */

@@ -35,6 +35,10 @@ final class UseGuard {
         return true;
     }
 
+    boolean isClosed() {
+        return state.get() >= CLOSING;
+    }
+
     void leave() {
         state.decrementAndGet();
     }

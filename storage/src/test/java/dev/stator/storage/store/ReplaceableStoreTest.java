@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.StoreBatch;
-import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -18,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplaceableStoreTest {
     private static final RocksStoreOptions OPTIONS = new RocksStoreOptions(32 << 20, 32 << 20);
@@ -87,7 +84,7 @@ class ReplaceableStoreTest {
     @ParameterizedTest
     @EnumSource(Damage.class)
     void aStoreThatCannotBeOpenedBeginsAnew(Damage damage) throws IOException {
-        for (String part : List.of("CURRENT", "MANIFEST", ".sst")) {
+        for (String part : List.of("CURRENT", "MANIFEST")) {
             damage(file(part), damage);
             try (ReplaceableStore store = open()) {
                 assertThat(store.appliedPositions()).as(part).isEmpty();
@@ -103,6 +100,17 @@ class ReplaceableStoreTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(Damage.class)
+    void aStoreOfWhichNoRowCanBeReadBeginsAnew(Damage damage) throws IOException {
+        damage(file(".sst"), damage);
+        try (ReplaceableStore store = open()) {
+            assertThat(store.appliedPositions()).isEmpty();
+            assertThat(store.damage().isEmpty()).isTrue();
+            assertThat(store.wasReplaced()).isTrue();
+        }
+    }
+
     @Test
     void aSoundStoreStays() throws IOException {
         damage(file("OPTIONS"), Damage.EMPTIED);
@@ -113,7 +121,7 @@ class ReplaceableStoreTest {
     }
 
     @Test
-    void theFirstDamagedFilesAreKeptUntilAllIsThereAgain() throws IOException {
+    void allDamagedFilesAreKeptUntilAllIsThereAgain() throws IOException {
         byte[] first = Files.readAllBytes(file(".sst"));
         for (int i = 0; i < 2; i++) {
             damage(file("CURRENT"), Damage.MISSING);
@@ -121,31 +129,9 @@ class ReplaceableStoreTest {
                 write(store, 1, KEY);
             }
         }
+        assertThat(parent.resolve("store.damaged-2")).isNotEmptyDirectory();
         directory = parent.resolve("store.damaged");
         assertThat(file(".sst")).hasBinaryContent(first);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aStoreIsReplacedWhileItIsOpen(boolean isRead) throws IOException {
-        flip(file(".sst"), 500);
-        try (ReplaceableStore store = open()) {
-            if (isRead) {
-                assertThatThrownBy(() -> store.get(new byte[] {2}))
-                        .isInstanceOf(CorruptStoreException.class);
-            }
-            store.replace(new CorruptStoreException("a block"));
-            assertThat(store.wasReplaced()).isTrue();
-            assertThat(store.get(new byte[] {2})).isNull();
-            assertThat(store.appliedPositions()).isEmpty();
-            write(store, 5, KEY);
-        }
-        try (ReplaceableStore store = open()) {
-            assertThat(store.appliedPositions())
-                    .containsEntry(GROUP, new StorePosition(5, new byte[0]));
-            assertThat(store.wasReplaced()).as("after a restart, too").isTrue();
-        }
-        assertThat(Arrays.asList(parent.toFile().list())).contains("store.damaged");
     }
 
     @Test
@@ -155,21 +141,6 @@ class ReplaceableStoreTest {
 
             assertThat(parent.resolve("store.damaged")).doesNotExist();
             assertThat(store.get(KEY)).containsExactly(1);
-        }
-    }
-
-    @Test
-    void whatWasFlushedIsInTheFiles() throws IOException {
-        try (ReplaceableStore store = open()) {
-            write(store, 100, KEY);
-            store.flush();
-
-            store.replace(new CorruptStoreException("closes it without a flush"));
-        }
-
-        directory = parent.resolve("store.damaged");
-        try (ReplaceableStore flushed = open()) {
-            assertThat(flushed.get(KEY)).containsExactly(100);
         }
     }
 

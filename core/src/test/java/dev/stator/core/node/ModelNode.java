@@ -1,0 +1,324 @@
+package dev.stator.core.node;
+
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRanges;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Envelope;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A real shard of a {@link ModelGroup}, on a log in a list and a {@link ModelStore}. */
+final class ModelNode implements ShardPort {
+    private static final long MILLIS = ModelGroup.MILLIS;
+
+    final NodeId id;
+    ModelStore store = new ModelStore();
+
+    /** The store fails at its damage, and cannot tell where that is. */
+    boolean hidesDamage;
+
+    private final ModelGroup group;
+    private final List<byte[]> log = new ArrayList<>();
+    private @Nullable StorageShard shard;
+    private long run;
+    private long records;
+    private long logAtNanos;
+    private long storeAtNanos;
+
+    /** Whether the last position that the store was given is void. */
+    private boolean isVoid;
+
+    ModelNode(ModelGroup group, NodeId id) {
+        this.group = group;
+        this.id = id;
+    }
+
+    void start() {
+        if (shard != null) {
+            return;
+        }
+        var setup =
+                new StorageShard.Setup(
+                        id, ModelGroup.NODES, 0, ++run, Timing.DEFAULT, group.limits, 0, 0);
+        StorageShard started = new StorageShard(setup, this, group.nowNanos);
+        shard = started;
+        records = 0;
+        isVoid = store.present.position.isVoid();
+        log.forEach(record -> started.recover(ModelGroup.ID, record));
+        started.start(Map.of(ModelGroup.ID.value(), store.present.position), group.nowNanos);
+        started.host(ModelGroup.REPLICA);
+        tick();
+    }
+
+    private void tick() {
+        after(
+                20 * MILLIS,
+                running -> {
+                    running.onTick(group.nowNanos);
+                    if (group.random.nextInt(20) == 0) {
+                        flushStore(() -> {});
+                    }
+                    if (group.random.nextInt(200) == 0) {
+                        checkpoint();
+                    }
+                    tick();
+                });
+    }
+
+    /** A start finds the log cut only after this. */
+    void checkpoint() {
+        after(0, running -> running.checkpoint(ModelGroup.ID, group.nowNanos));
+    }
+
+    void crash() {
+        shard = null;
+        store.crash(group.random);
+    }
+
+    Optional<ReplicaStatus> status() {
+        return Optional.ofNullable(shard).flatMap(up -> up.status(ModelGroup.ID, group.nowNanos));
+    }
+
+    /** Gives the shard an event later, unless the node has crashed by then. */
+    void after(long nanos, Consumer<StorageShard> event) {
+        StorageShard running = shard;
+        group.after(
+                nanos,
+                () -> {
+                    if (running != null && running == shard) {
+                        running.resume(() -> event.accept(running), group.nowNanos);
+                        running.flush(group.nowNanos);
+                    }
+                });
+    }
+
+    private void soon(Runnable then) {
+        after(group.random.nextLong(4 * MILLIS), _ -> then.run());
+    }
+
+    /** The store works in the order in which it is asked. */
+    private void inStore(Consumer<StorageShard> work) {
+        storeAtNanos = Math.max(storeAtNanos, group.nowNanos + group.random.nextLong(5 * MILLIS));
+        after(storeAtNanos - group.nowNanos, work);
+    }
+
+    @Override
+    public void send(Envelope envelope) {
+        group.send(envelope);
+    }
+
+    @Override
+    public void appendLog(GroupId ignored, ReplicaRecord record) {
+        byte[] encoded = ReplicaRecordCodec.encode(record);
+        long number = ++records;
+        logAtNanos = Math.max(logAtNanos, group.nowNanos + group.random.nextLong(2 * MILLIS));
+        after(
+                logAtNanos - group.nowNanos,
+                running -> {
+                    log.add(encoded);
+                    running.onLogSynced(number, group.nowNanos);
+                });
+    }
+
+    @Override
+    public void applyToStore(StoreBatch batch) {
+        boolean isOfSnapshot = isVoid || batch.appliedLsn() == 0;
+        isVoid = batch.appliedLsn() == 0;
+        if (!isOfSnapshot) {
+            group.committed(batch);
+        }
+        write(batch, isOfSnapshot && !isVoid);
+    }
+
+    @Override
+    public void repairStore(StoreBatch batch) {
+        group.count("repairs");
+        write(batch, true);
+    }
+
+    private void write(StoreBatch batch, boolean isChecked) {
+        inStore(running -> {
+            store.apply(batch);
+            if (isChecked) {
+                group.check(this);
+            }
+            running.onStoreApplied(ModelGroup.ID, batch.appliedLsn(), group.nowNanos);
+        });
+    }
+
+    @Override
+    public void flushStore(Runnable then) {
+        inStore(running -> {
+            store.flush();
+            long lsn = store.present.position.appliedLsn();
+            running.onStoreFlushed(Map.of(ModelGroup.ID.value(), lsn), group.nowNanos);
+            then.run();
+        });
+    }
+
+    @Override
+    public StoreRanges damage() {
+        return hidesDamage ? StoreRanges.NONE : store.present.damage;
+    }
+
+    @Override
+    public void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
+        soon(() -> {
+            if (store.present.damage.contains(key)) {
+                damaged.accept("a hole");
+            } else {
+                then.accept(store.present.rows.get(key));
+            }
+        });
+    }
+
+    @Override
+    public void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged) {
+        soon(() -> scan(store.present, scan, then, damaged));
+    }
+
+    private static void scan(
+            ModelStore.State state, StoreScan scan, Runnable then, Consumer<String> damaged) {
+        if (state.scan(scan)) {
+            then.run();
+        } else {
+            damaged.accept("a hole");
+        }
+    }
+
+    @Override
+    public SnapshotView viewStore() {
+        ModelStore.State viewed = store.present.copy();
+        return new SnapshotView() {
+            @Override
+            public StorePosition position(GroupId ignored) {
+                return viewed.position;
+            }
+
+            @Override
+            public void scan(StoreScan scan, Runnable then, Consumer<String> damaged) {
+                soon(() -> ModelNode.scan(viewed, scan, then, damaged));
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public IncomingFile newStoreFile(Runnable failed) {
+        List<StoreWrite> written = new ArrayList<>();
+        return new IncomingFile() {
+            @Override
+            public void append(List<StoreWrite> rows, Runnable then) {
+                written.addAll(rows);
+                soon(group.hasFaults && group.random.nextInt(400) == 0 ? failed : then);
+            }
+
+            @Override
+            public void finish(Runnable then) {
+                soon(group.hasFaults && group.random.nextInt(10) == 0 ? failed : then);
+            }
+
+            @Override
+            public void ingest() {
+                group.count("files");
+                inStore(_ -> {
+                    store.ingest(written);
+                    if (group.hasFaults && group.random.nextInt(4) == 0) {
+                        group.restart(
+                                ModelNode.this, 100); // The file is there, and its position not.
+                    }
+                });
+            }
+
+            @Override
+            public void discard() {}
+        };
+    }
+
+    @Override
+    public int featureLevel() {
+        return group.featureLevel;
+    }
+
+    @Override
+    public void flushLog(Runnable then) {
+        soon(then);
+    }
+
+    @Override
+    public void keepInLog(GroupId ignored, LogEntry entry) {}
+
+    @Override
+    public void logBegins(GroupId ignored, long lsn) {
+        group.count("snapshots");
+    }
+
+    @Override
+    public void readLog(
+            GroupId ignored, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
+        throw new AssertionError("the table has no stream");
+    }
+
+    @Override
+    public boolean keepInBacklog(GroupId ignored, List<LogEntry> entries) {
+        return false;
+    }
+
+    @Override
+    public boolean hasBacklog(GroupId ignored) {
+        return false;
+    }
+
+    @Override
+    public void readBacklog(
+            GroupId ignored, long afterLsn, long toLsn, LogCollector collector, Runnable then) {
+        soon(then);
+    }
+
+    @Override
+    public boolean storeKeepsUp() {
+        return true;
+    }
+
+    @Override
+    public long storeBehindNanos() {
+        return 0;
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return 1 + group.nowNanos / MILLIS;
+    }
+
+    @Override
+    public void systemLeadership(boolean leads, long ballotRound) {}
+
+    @Override
+    public void evaluationFailed(GroupId ignored, Throwable cause) {
+        throw new AssertionError(cause);
+    }
+
+    @Override
+    public void applyFailed(GroupId ignored, RuntimeException cause) {
+        throw cause;
+    }
+
+    @Override
+    public void replicaStopped(GroupId ignored, String reason) {
+        throw new AssertionError(reason);
+    }
+}

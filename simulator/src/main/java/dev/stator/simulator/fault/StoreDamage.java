@@ -1,0 +1,197 @@
+package dev.stator.simulator.fault;
+
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.storage.store.CorruptStoreException;
+import dev.stator.storage.store.MemoryPartitionStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * Damages stores so that every row keeps a sound copy that the log can bring up to date. A flipped
+ * bit stays unknown until a read meets it. A lost range is known at once, as after a salvage.
+ */
+final class StoreDamage {
+    /** A bit flips among these first ones of a value; its checksum alone has as many. */
+    private static final int BITS = Integer.SIZE;
+
+    /** With the rows that groups keep for themselves. */
+    private static final StoreRange ALL_KEYS =
+            new StoreRange(new byte[0], new byte[] {(byte) 0xFF});
+
+    private final SimulatedCluster cluster;
+    private final SimulatedNode victim;
+    private final SplittableRandom random;
+    private final Set<SimulatedNode> struck = new LinkedHashSet<>();
+
+    /**
+     * @param victim the one machine that may lose everything
+     */
+    StoreDamage(SimulatedCluster cluster, SimulatedNode victim, SplittableRandom random) {
+        this.cluster = cluster;
+        this.victim = victim;
+        this.random = random;
+    }
+
+    /** Flips a bit, or loses a range that may be of many groups. */
+    void damageVictim() {
+        List<byte[]> keys = keysOf(victim, List.of(ALL_KEYS));
+        if (!keys.isEmpty()) {
+            victim.keepsDamage();
+            int from = random.nextInt(keys.size());
+            int to = random.nextInt(from, keys.size());
+            damage(
+                    victim,
+                    keys.get(from),
+                    new StoreRange(keys.get(from), StoreRange.after(keys.get(to))));
+        }
+    }
+
+    /** Damages other keys of one group on two machines beside the victim; false where it cannot. */
+    boolean damageTwo() {
+        List<ReplicaStatus> groups = new ArrayList<>(victim.replicas());
+        if (cluster.setup().usual().snapshotLevel() < FeatureLevel.REPAIRS
+                || cluster.versions().offered() < FeatureLevel.REPAIRS
+                || groups.isEmpty()
+                || hasDamage(victim)) {
+            return false;
+        }
+        ReplicaStatus group = groups.get(random.nextInt(groups.size()));
+        List<SimulatedNode> two =
+                group.configuration().members().stream()
+                        .filter(member -> member.role() == Member.Role.STORAGE)
+                        .map(member -> cluster.node(member.node()))
+                        .filter(node -> node != victim && isUpToDate(node, group.group()))
+                        .toList();
+        if (two.size() != 2 || !group.configuration().successors().isEmpty()) {
+            return false;
+        }
+        List<byte[]> keys = keysOf(two.getFirst(), StoreKey.allOf(group.origin()));
+        keys.removeIf(
+                key -> !holds(two.getFirst(), group, key) || !holds(two.getLast(), group, key));
+        if (keys.size() < 2) {
+            return false;
+        }
+        int middle = random.nextInt(1, keys.size());
+        byte[] low = keys.get(random.nextInt(middle));
+        byte[] high = keys.get(random.nextInt(middle, keys.size()));
+        damage(
+                two.getFirst(),
+                low,
+                ownPart(group, two.getFirst(), new StoreRange(low, keys.get(middle))));
+        damage(
+                two.getLast(),
+                high,
+                ownPart(
+                        group,
+                        two.getLast(),
+                        new StoreRange(keys.get(middle), StoreRange.after(high))));
+        cluster.simulation().happened(RareEvent.TWO_STORES_DAMAGED);
+        return true;
+    }
+
+    /** Whether it is whole, and its log has all that any store has applied. */
+    private boolean isUpToDate(SimulatedNode node, GroupId group) {
+        long appliedLsn =
+                cluster.nodes().stream()
+                        .flatMap(any -> any.position(group).stream())
+                        .mapToLong(StorePosition::appliedLsn)
+                        .max()
+                        .orElse(0);
+        return node.replica(group)
+                .filter(own -> own.whole() && own.committedLsn() >= appliedLsn)
+                .isPresent();
+    }
+
+    /** Without the keys that splits have given to other groups. */
+    private static List<StoreRange> ownRanges(ReplicaStatus group, SimulatedNode node) {
+        byte[] state = node.position(group.group()).orElse(StorePosition.NONE).state();
+        return StoreKey.allOf(PartitionState.decode(state).splits().narrow(group.origin()));
+    }
+
+    private static boolean holds(SimulatedNode node, ReplicaStatus group, byte[] key) {
+        return ownRanges(group, node).stream().anyMatch(range -> range.contains(key));
+    }
+
+    private static StoreRange ownPart(ReplicaStatus group, SimulatedNode node, StoreRange range) {
+        return StoreRanges.of(ownRanges(group, node)).within(range).getFirst();
+    }
+
+    private void damage(SimulatedNode node, byte[] key, StoreRange range) {
+        struck.add(node);
+        MemoryPartitionStore store = node.store();
+        if (random.nextBoolean() && keysOf(node, List.of(StoreRange.of(key))).size() == 1) {
+            cluster.simulation().note("a bit of the store of " + node.name() + " flips");
+            cluster.simulation().happened(RareEvent.STORE_BIT_FLIPPED);
+            store.flipBit(key, random.nextInt(BITS));
+        } else {
+            cluster.simulation()
+                    .note("the store of " + node.name() + " loses " + StoreRanges.of(range));
+            cluster.simulation().happened(RareEvent.STORE_RANGE_LOST);
+            store.lose(range);
+        }
+    }
+
+    /** Whether any machine but the victim has damage, or would have after a crash. */
+    boolean othersHaveDamage() {
+        struck.removeIf(node -> node != victim && !hasDamage(node));
+        return struck.stream().anyMatch(node -> node != victim);
+    }
+
+    private static boolean hasDamage(SimulatedNode node) {
+        MemoryPartitionStore durable = node.store().copyOfDurable();
+        readAll(durable);
+        readAll(node.store());
+        return !durable.damage().isEmpty() || !node.store().damage().isEmpty();
+    }
+
+    /** Lets the stores find the damage that no read has met. */
+    void reveal() {
+        struck.forEach(node -> readAll(node.store()));
+    }
+
+    /** Each failed scan makes the store know of more damage, which the next one leaves out. */
+    private static void readAll(MemoryPartitionStore store) {
+        boolean isRead;
+        do {
+            StoreRanges sound = StoreRanges.of(ALL_KEYS).without(store.damage());
+            isRead = scan(store, sound.ranges(), new ArrayList<>());
+        } while (!isRead);
+    }
+
+    /** Up to the first damage. */
+    private static List<byte[]> keysOf(SimulatedNode node, List<StoreRange> ranges) {
+        List<byte[]> keys = new ArrayList<>();
+        scan(node.store(), ranges, keys);
+        return keys;
+    }
+
+    private static boolean scan(
+            MemoryPartitionStore store, List<StoreRange> ranges, List<byte[]> keys) {
+        try {
+            for (StoreRange range : ranges) {
+                store.scan(range, (key, _) -> keys.add(key));
+            }
+            return true;
+        } catch (CorruptStoreException e) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
