@@ -64,14 +64,19 @@ Empty(m) ==
     /\ applied' = [applied EXCEPT ![m] = Void]
     /\ round' = IF round.member = m THEN NoRound ELSE round
 
-OnDamage(m, k) ==
-    /\ rows' = [rows EXCEPT ![m][k] = Lost]
-    /\ UNCHANGED <<applied, round>>
-
 Damage(m, k) ==
     /\ faults < MaxFaults /\ rows[m][k] # Lost /\ IsElsewhere(m, k)
-    /\ OnDamage(m, k)
+    /\ rows' = [rows EXCEPT ![m][k] = Lost]
     /\ faults' = faults + 1
+    /\ UNCHANGED <<applied, round>>
+
+OnDamage(m) == UNCHANGED <<rows, applied, round>>
+
+(* A read finds the damage at any later time.                              *)
+MeetDamage(m) ==
+    /\ applied[m] # Void /\ ~IsWhole(m)
+    /\ OnDamage(m)
+    /\ UNCHANGED faults
 
 LoseDisk(m) ==
     /\ faults < MaxFaults /\ applied[m] # Void /\ \A k \in Key : IsElsewhere(m, k)
@@ -117,7 +122,7 @@ Install(m, sender) ==
 Next ==
     \/ Replace
     \/ \E m \in Members :
-          \/ Apply(m) \/ LoseDisk(m) \/ Answer(m)
+          \/ Apply(m) \/ LoseDisk(m) \/ MeetDamage(m) \/ Answer(m)
           \/ \E k \in Key : Damage(m, k) \/ BeginRound(m, k)
           \/ \E sender \in Members : GiveUp(m, sender) \/ Install(m, sender)
 
@@ -131,7 +136,7 @@ LastCopyIsKept == \A k \in Key : \E m \in Members : rows[m][k] # Lost
 EveryReplicaHeals == <>[](\A m \in Members : IsWhole(m))
 
 (* Mutations.                                                              *)
-GivesUpWhenDamaged(m, k) == Empty(m)
+GivesUpWhenDamaged(m) == Empty(m)
 GivesUpForADamagedCopy(sender) == TRUE
 RepairsFromOlderRows(m) == TRUE
 RepairsFromNewerRows == TRUE
