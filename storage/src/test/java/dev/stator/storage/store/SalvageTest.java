@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
@@ -95,7 +96,7 @@ class SalvageTest {
         assertThatThrownBy(() -> store.scan(ALL, (_, _) -> true))
                 .isInstanceOf(CorruptStoreException.class);
         while (!store.wasReplaced()) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
     }
 
@@ -115,7 +116,9 @@ class SalvageTest {
             }
         });
         assertThat(found).isEmpty();
-        assertThat(store.appliedPositions().get(GROUP).appliedLsn()).isEqualTo(lsn);
+        assertThat(store.appliedPositions().get(GROUP))
+                .extracting(StorePosition::appliedLsn)
+                .isEqualTo(lsn);
         return lost;
     }
 
@@ -152,7 +155,7 @@ class SalvageTest {
             RangeDelete hole = new RangeDelete(store.damage().ranges().getFirst());
             store.write(List.of(new StoreBatch(GROUP, lsn, List.of(put(5)), List.of(hole))));
             store.whole();
-            assertThat(directory.getParent().toFile().list()).containsExactly("store");
+            assertThat(directory.resolveSibling("").toFile().list()).containsExactly("store");
         }
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             assertThat(lostRows(store)).isEmpty();
