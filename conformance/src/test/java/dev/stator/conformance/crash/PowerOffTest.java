@@ -2,6 +2,7 @@ package dev.stator.conformance.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.tools.poweroff.Coverage;
 import dev.stator.tools.poweroff.PowerOffPlan;
 import dev.stator.tools.poweroff.PowerOffResult;
 import dev.stator.tools.poweroff.PowerOffRun;
@@ -16,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PowerOffTest {
     private static final long SEED = Long.getLong("stator.seed", 1);
 
-    /** The seed decides whether a cut takes the power of one node, of two or of all. */
-    private static final int CUTS = 2;
+    /** One beside a join, a drain and a wipe each. The seed decides how many nodes each takes. */
+    private static final int CUTS = 3;
 
-    /** Begins with a cut of all three, after which nothing is left of a log without syncs. */
-    private static final long SEED_OF_ALL = 19;
+    /** Begins with a cut of all nodes, after which nothing is left of a log without syncs. */
+    private static final long SEED_OF_ALL = 8;
 
     private static final List<String> PROGRAM =
             Stream.concat(
@@ -31,22 +32,29 @@ class PowerOffTest {
 
     private final List<String> events = new ArrayList<>();
 
-    private PowerOffResult run(Path directory, long seed, boolean syncsLog) throws Exception {
+    private PowerOffResult run(Path directory, long seed, int cuts, boolean syncsLog)
+            throws Exception {
         return PowerOffRun.run(
-                new PowerOffPlan(PROGRAM, directory, seed, CUTS, syncsLog), events::add);
+                new PowerOffPlan(PROGRAM, directory, seed, cuts, syncsLog), events::add);
     }
 
     @Test
     void nothingIsWrongHoweverManyNodesLoseTheirPower(@TempDir Path directory) throws Exception {
-        PowerOffResult result = run(directory, SEED, true);
+        PowerOffResult result = run(directory, SEED, CUTS, true);
         assertThat(result.finding()).as("seed %d: %s", SEED, events).isEmpty();
         assertThat(result.cuts()).isEqualTo(CUTS);
         assertThat(result.calls()).isGreaterThan(100);
+        Coverage coverage = result.coverage();
+        assertThat(List.of(coverage.joins(), coverage.drains(), coverage.wipes())).containsOnly(1);
+        assertThat(coverage.splits()).isGreaterThanOrEqualTo(2);
+        assertThat(List.of(coverage.transfers(), coverage.expired(), coverage.records()))
+                .doesNotContain(0L);
     }
 
     @Test
     void aSyncThatIsLeftOutIsFound(@TempDir Path directory) throws Exception {
-        PowerOffResult result = run(directory, SEED_OF_ALL, false);
+        PowerOffResult result = run(directory, SEED_OF_ALL, 1, false);
         assertThat(result.finding()).as("%s", events).isNotEmpty();
+        assertThat(result.cuts()).as("%s", result.finding()).isOne();
     }
 }

@@ -71,8 +71,10 @@ final class PowerOffCommand implements Callable<Integer> {
                 .description(
                         "Starts three nodes on this machine, at addresses of 127.0.0.0/8. Cuts the power of one, of"
                                 + " two or of all, lets nodes stand still and cuts their network. What they have not synced"
-                                + " is lost. Checks that every acknowledged write is there, that histories are"
-                                + " linearizable, and that replicas are equal.",
+                                + " is lost. Meanwhile nodes join, are drained and lose their disks, and partitions split."
+                                + " Checks that every acknowledged write is there, that histories are linearizable and"
+                                + " transactions atomic, that items expire, that replicas, a global index and a stream match"
+                                + " the table, and that the cluster becomes healthy.",
                         "")
                 .footer(
                         "",
@@ -109,6 +111,7 @@ final class PowerOffCommand implements Callable<Integer> {
                         line ->
                                 out.printf(
                                         "%7.1f s  %s%n", (System.nanoTime() - begun) / 1e9, line));
+        out.println(result.coverage().summary());
         out.printf(
                 "seed %d: %d power cuts of %d nodes together, %d calls checked, %d histories undecided: %s%n",
                 plan.seed(),

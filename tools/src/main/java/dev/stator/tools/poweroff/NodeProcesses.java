@@ -7,82 +7,126 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The processes of the nodes. They lose with their end what they have not synced ({@code
- * -Dstator.unsynced=lost}), so SIGKILL cuts their power.
- *
- * <p>All nodes have one configuration, in which they have names; each has a hosts file of its own,
- * in which the names of the others lead into the {@link CuttableNetwork}.
+ * The members of the cluster and their processes. These lose with their end what they have not
+ * synced ({@code -Dstator.unsynced=lost}), so SIGKILL cuts their power.
  */
 final class NodeProcesses implements AutoCloseable {
-    static final List<String> NAMES = List.of("alpha", "beta", "gamma");
-
     /** Taken by every Java program, whatever script starts it. */
     private static final String JAVA_OPTIONS = "JDK_JAVA_OPTIONS";
 
     private static final int EXIT_SECONDS_MAX = 60;
 
     private final PowerOffPlan plan;
-    private final Path config;
+    private final NodeFiles files;
     private final List<Endpoint> endpoints = new ArrayList<>();
-    private final @Nullable Process[] processes = new Process[NAMES.size()];
-    private final boolean[] paused = new boolean[NAMES.size()];
+
+    /** The members, with the arguments that each is started with. */
+    private final Map<Node, List<String>> members =
+            new TreeMap<>(Comparator.comparingInt(Node::number));
+
+    private final Map<Node, Process> processes = new LinkedHashMap<>();
+    private final Set<Node> paused = new HashSet<>();
     private boolean closed;
 
+    /** Prepares one node in each zone; none has power yet. */
     NodeProcesses(PowerOffPlan plan, CuttableNetwork network) throws IOException {
         this.plan = plan;
-        Files.createDirectories(plan.directory());
-        StringBuilder nodes = new StringBuilder("nodes:\n");
-        for (int node = 0; node < NAMES.size(); node++) {
-            String name = NAMES.get(node);
-            String http = CuttableNetwork.address(node) + ":" + CuttableNetwork.freePort(node);
-            endpoints.add(new Endpoint(name, URI.create("http://" + http)));
-            nodes.append(
-                    "  - {name: %s, zone: %s, rpc: \"%s:%d\", http: \"%s\", dataDir: \"%s\"}%n"
-                            .formatted(
-                                    name,
-                                    name.charAt(0),
-                                    name,
-                                    network.port(node),
-                                    http,
-                                    plan.directory().resolve(name).toAbsolutePath()));
-            writeHosts(node);
+        files = new NodeFiles(Files.createDirectories(plan.directory()), network);
+        for (int number = 0; number < Node.NAMES.size(); number++) {
+            String http = CuttableNetwork.address(number) + ":" + CuttableNetwork.freePort(number);
+            endpoints.add(new Endpoint(Node.NAMES.get(number), URI.create("http://" + http)));
         }
-        config = Files.writeString(plan.directory().resolve("cluster.yaml"), nodes);
+        List<Node> founders =
+                IntStream.range(0, Node.ZONES.size())
+                        .mapToObj(number ->
+                                new Node(number, Node.ZONES.get(number), endpoints.get(number)))
+                        .toList();
+        Path configuration = files.writeConfiguration("cluster", founders);
+        founders.forEach(node -> members.put(node, List.of("--config", configuration.toString())));
     }
 
-    private Path hosts(int node) {
-        return plan.directory().resolve(NAMES.get(node) + ".hosts").toAbsolutePath();
+    synchronized List<Node> members() {
+        return List.copyOf(members.keySet());
     }
 
-    private void writeHosts(int node) throws IOException {
-        StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-        for (int other = 0; other < NAMES.size(); other++) {
-            String address = CuttableNetwork.address(other, node);
-            hosts.append(address).append(' ').append(NAMES.get(other)).append('\n');
+    /** Returns the members that have power, although they may be paused. */
+    synchronized List<Node> membersOn() {
+        return members.keySet().stream().filter(processes::containsKey).toList();
+    }
+
+    /** Starts one more node with {@code --join}. */
+    synchronized Node join(String zone) throws IOException {
+        int number =
+                IntStream.range(0, Node.NAMES.size())
+                        .filter(free ->
+                                members.keySet().stream()
+                                        .noneMatch(member -> member.number() == free))
+                        .findFirst()
+                        .orElseThrow();
+        Node node = new Node(number, zone, endpoints.get(number));
+        members.put(node, List.of());
+        startEmpty(node, List.of("--join"));
+        return node;
+    }
+
+    /** Cuts the power of a node, and starts it on an empty directory. */
+    synchronized void wipe(Node node) throws IOException, InterruptedException {
+        powerOff(List.of(node));
+        files.deleteData(node);
+        startEmpty(node, List.of("--join", "--disk-replaced"));
+    }
+
+    private void startEmpty(Node node, List<String> flags) throws IOException {
+        Path configuration = files.writeConfiguration(node.name(), members());
+        members.put(
+                node,
+                Stream.concat(Stream.of("--config", configuration.toString()), flags.stream())
+                        .toList());
+        start(node);
+    }
+
+    /** Ends a node for good. */
+    synchronized void retire(Node node) throws IOException, InterruptedException {
+        powerOff(List.of(node));
+        files.deleteData(node);
+        members.remove(node);
+    }
+
+    /** Lets all members run: those without power are started, and those that stand still go on. */
+    synchronized void bringBack() throws IOException, InterruptedException {
+        for (Node node : members()) {
+            if (paused.remove(node)) {
+                signal(node, "-CONT");
+            } else if (!processes.containsKey(node)) {
+                start(node);
+            }
         }
-        Files.writeString(hosts(node), hosts);
     }
 
-    Endpoint endpoint(int node) {
-        return endpoints.get(node);
-    }
-
-    synchronized void start(int node) throws IOException {
+    private void start(Node node) throws IOException {
         if (closed) {
             return;
         }
         List<String> command = new ArrayList<>(plan.program());
-        command.addAll(List.of("node", "--config", config.toString(), "--name", NAMES.get(node)));
+        command.addAll(List.of("node", "--name", node.name()));
+        command.addAll(Objects.requireNonNull(members.get(node)));
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log(node).toFile()));
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(files.log(node).toFile()));
         Map<String, String> environment = builder.environment();
         environment.put(
                 JAVA_OPTIONS,
@@ -90,32 +134,17 @@ final class NodeProcesses implements AutoCloseable {
                         .formatted(
                                 environment.getOrDefault(JAVA_OPTIONS, ""),
                                 plan.syncsLog() ? "" : "-Dstator.logSync=omitted",
-                                hosts(node))
+                                files.writeHosts(node))
                         .strip());
-        processes[node] = builder.start();
-    }
-
-    private Path log(int node) {
-        return plan.directory().resolve(NAMES.get(node) + ".log");
-    }
-
-    /** Whether it has power, although it may be paused. */
-    synchronized boolean isOn(int node) {
-        return processes[node] != null;
+        processes.put(node, builder.start());
     }
 
     /** Cuts the power of these nodes at one moment. */
-    synchronized void powerOff(Collection<Integer> nodes) throws InterruptedException {
-        List<Process> ending = new ArrayList<>();
-        for (int node : nodes) {
-            Process process = processes[node];
-            if (process != null) {
-                process.destroyForcibly();
-                ending.add(process);
-            }
-            processes[node] = null;
-            paused[node] = false;
-        }
+    synchronized void powerOff(Collection<Node> nodes) throws InterruptedException {
+        List<Process> ending =
+                nodes.stream().map(processes::remove).filter(Objects::nonNull).toList();
+        ending.forEach(Process::destroyForcibly);
+        paused.removeAll(nodes);
         for (Process process : ending) {
             if (!process.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("a process survives SIGKILL");
@@ -124,23 +153,13 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     /** Lets a node stand still; its connections stay open. */
-    synchronized void pause(int node) throws IOException, InterruptedException {
+    synchronized void pause(Node node) throws IOException, InterruptedException {
         signal(node, "-STOP");
-        paused[node] = true;
+        paused.add(node);
     }
 
-    /** Lets all nodes go on that stand still. */
-    synchronized void resume() throws IOException, InterruptedException {
-        for (int node = 0; node < paused.length; node++) {
-            if (paused[node]) {
-                signal(node, "-CONT");
-                paused[node] = false;
-            }
-        }
-    }
-
-    private void signal(int node, String signal) throws IOException, InterruptedException {
-        Process process = processes[node];
+    private void signal(Node node, String signal) throws IOException, InterruptedException {
+        Process process = processes.get(node);
         if (process != null) {
             new ProcessBuilder("kill", signal, Long.toString(process.pid())).start().waitFor();
         }
@@ -148,15 +167,14 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Fails if a node has ended that nobody has ended. */
     synchronized void checkRunning() throws FindingException, IOException {
-        for (int node = 0; node < processes.length; node++) {
-            Process process = processes[node];
-            if (process != null && !process.isAlive()) {
-                List<String> lines = Files.readAllLines(log(node));
+        for (Map.Entry<Node, Process> running : processes.entrySet()) {
+            if (!running.getValue().isAlive()) {
+                List<String> lines = Files.readAllLines(files.log(running.getKey()));
                 throw new FindingException(
                         "%s has ended by itself with status %d; its last line: %s"
                                 .formatted(
-                                        NAMES.get(node),
-                                        process.exitValue(),
+                                        running.getKey().name(),
+                                        running.getValue().exitValue(),
                                         lines.isEmpty() ? "none" : lines.getLast()));
             }
         }
@@ -166,12 +184,7 @@ final class NodeProcesses implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        for (int node = 0; node < processes.length; node++) {
-            Process process = processes[node];
-            if (process != null) {
-                process.destroyForcibly();
-            }
-            processes[node] = null;
-        }
+        processes.values().forEach(Process::destroyForcibly);
+        processes.clear();
     }
 }

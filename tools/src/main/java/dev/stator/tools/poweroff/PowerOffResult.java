@@ -12,4 +12,9 @@ import java.util.Optional;
  * @param finding what is wrong; the run ends with the first one
  */
 public record PowerOffResult(
-        int cuts, int nodesCut, long calls, long undecided, Optional<String> finding) {}
+        int cuts,
+        int nodesCut,
+        long calls,
+        long undecided,
+        Coverage coverage,
+        Optional<String> finding) {}

@@ -18,6 +18,11 @@ final class Progress {
         notifyAll();
     }
 
+    /** Returns how many writes a node has acknowledged. */
+    synchronized long of(int node) {
+        return acknowledged[node];
+    }
+
     /**
      * Waits until all nodes together have acknowledged so many more.
      *

@@ -1,0 +1,77 @@
+package dev.stator.tools.poweroff;
+
+import dev.stator.tools.report.GroupPage;
+import dev.stator.tools.report.Health;
+import dev.stator.tools.report.NodePage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The operations of {@code stator admin}, through one node. An IOException says that one is to be
+ * repeated.
+ */
+record AdminApi(NodeClient node) {
+    private static final String ADMIN = "StatorAdmin_20261221.";
+
+    void drain(Node drained) throws IOException, InterruptedException {
+        node.askForText(
+                ADMIN + "DrainNode",
+                "{\"NodeName\":\"%s\",\"Drain\":true}".formatted(drained.name()));
+    }
+
+    /** Takes a node out of the cluster, unless an earlier call has. */
+    void remove(Node removed) throws FindingException, IOException, InterruptedException {
+        if (listed(removed).isPresent()) {
+            node.askForText(
+                    ADMIN + "RemoveNode", "{\"NodeName\":\"%s\"}".formatted(removed.name()));
+        }
+    }
+
+    long replicasOn(Node member) throws FindingException, IOException, InterruptedException {
+        return listed(member)
+                .orElseThrow(() -> new IOException(member.name() + " is not listed"))
+                .get("Replicas")
+                .number();
+    }
+
+    private Optional<Document> listed(Node member)
+            throws FindingException, IOException, InterruptedException {
+        return node.ask(ADMIN + "ListNodes", "{}").get("Nodes").elements().stream()
+                .filter(listed -> listed.get("Name").text().equals(member.name()))
+                .findFirst();
+    }
+
+    /** Returns how many partitions the table and its index have. */
+    int partitions() throws IOException, InterruptedException {
+        return (int)
+                groups().stream()
+                        .flatMap(page -> page.groups().stream())
+                        .filter(group -> group.table().startsWith(Table.NAME))
+                        .count();
+    }
+
+    /** Returns what {@code stator admin health} finds wrong. */
+    Optional<String> illness() throws IOException, InterruptedException {
+        Health health = Health.of(NodePage.of(node.askForText(ADMIN + "ListNodes", "{}")));
+        groups().forEach(health::add);
+        return health.isHealthy()
+                ? Optional.empty()
+                : Optional.of(String.join("; ", health.forPeople().lines().toList()));
+    }
+
+    private List<GroupPage> groups() throws IOException, InterruptedException {
+        List<GroupPage> pages = new ArrayList<>();
+        for (Optional<String> after = Optional.of("0");
+                after.isPresent();
+                after = pages.getLast().last()) {
+            pages.add(
+                    GroupPage.of(
+                            node.askForText(
+                                    ADMIN + "ListGroups",
+                                    "{\"StartAfter\":\"%s\"}".formatted(after.get()))));
+        }
+        return pages;
+    }
+}

@@ -1,0 +1,31 @@
+package dev.stator.tools.poweroff;
+
+import dev.stator.model.Item;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemKey;
+import java.util.Optional;
+
+/**
+ * A record of the stream.
+ *
+ * @param byService whether it names the service as its author, as that of an expiry does
+ */
+record Change(ItemKey key, Optional<Item> before, Optional<Item> after, boolean byService) {
+    static Change of(Document record) throws FindingException {
+        Document change = record.get("dynamodb");
+        return new Change(
+                ItemForm.key(Table.NAME, change.get("Keys").item()),
+                change.get("OldImage").itemIfPresent(),
+                change.get("NewImage").itemIfPresent(),
+                record.get("userIdentity").isPresent());
+    }
+
+    @Override
+    public String toString() {
+        return "%s from %s to %s"
+                .formatted(
+                        key,
+                        Table.describe(before.orElse(null)),
+                        Table.describe(after.orElse(null)));
+    }
+}

@@ -1,0 +1,106 @@
+package dev.stator.tools.poweroff;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Cuts the power of one node, of two or of all, also of nodes that are just coming back, and while
+ * others stand still or are cut off.
+ */
+final class PowerCuts {
+    private static final int ALL = Integer.MAX_VALUE;
+
+    /** How many nodes lose their power at once; dealt anew when all have had their turn. */
+    private static final List<Integer> DECK = List.of(1, 1, 2, ALL);
+
+    private final Cluster cluster;
+    private final Progress progress;
+    private final SplittableRandom random;
+    private final Consumer<String> log;
+    private final List<Integer> deck = new ArrayList<>();
+    private int cuts;
+    private int nodesCut;
+
+    PowerCuts(Cluster cluster, Progress progress, SplittableRandom random, Consumer<String> log) {
+        this.cluster = cluster;
+        this.progress = progress;
+        this.random = random;
+        this.log = log;
+    }
+
+    int cuts() {
+        return cuts;
+    }
+
+    int nodesCut() {
+        return nodesCut;
+    }
+
+    /** Makes one cut, and lets the clients work on for a while. The nodes stay without power. */
+    void cut() throws FindingException, IOException, InterruptedException {
+        int count = Math.min(nextOfDeck(), cluster.nodes().members().size());
+        if (cluster.nodes().membersOn().size() < count) {
+            cluster.bringBack();
+            progress.awaitMore(random.nextInt(100), random.nextInt(10_000));
+        }
+        List<Node> on = new ArrayList<>(cluster.nodes().membersOn());
+        if (random.nextInt(3) == 0) {
+            hinder(on.get(random.nextInt(on.size())));
+            progress.awaitMore(random.nextInt(200), random.nextInt(3_000));
+        }
+        Collections.shuffle(on, new Random(random.nextLong()));
+        List<Node> chosen = on.subList(0, count);
+        if (random.nextBoolean()) {
+            // A machine without power ends no connections.
+            chosen.forEach(node -> cluster.network().isolate(node.number()));
+        }
+        cluster.nodes().checkRunning();
+        cluster.nodes().powerOff(chosen);
+        cuts++;
+        nodesCut += count;
+        log.accept(
+                "power cut "
+                        + cuts
+                        + ": "
+                        + chosen.stream()
+                                .sorted(Comparator.comparingInt(Node::number))
+                                .map(Node::name)
+                                .collect(Collectors.joining(", ")));
+        progress.awaitMore(random.nextInt(200), random.nextInt(2_000));
+    }
+
+    private int nextOfDeck() {
+        if (deck.isEmpty()) {
+            deck.addAll(DECK);
+            Collections.shuffle(deck, new Random(random.nextLong()));
+        }
+        return deck.removeFirst();
+    }
+
+    private void hinder(Node node) throws IOException, InterruptedException {
+        switch (random.nextInt(3)) {
+            case 0 -> {
+                log.accept(node.name() + " stands still");
+                cluster.nodes().pause(node);
+            }
+            case 1 -> {
+                log.accept(node.name() + " is cut off");
+                cluster.network().isolate(node.number());
+            }
+            default -> {
+                List<Node> others = new ArrayList<>(cluster.nodes().members());
+                others.remove(node);
+                Node other = others.get(random.nextInt(others.size()));
+                log.accept(node.name() + " does not reach " + other.name());
+                cluster.network().cut(node.number(), other.number());
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.stator.tools.poweroff;
+
+import dev.stator.model.Item;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemKey;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks that the stream tells each change once and in order. The old image of a record is the new
+ * one of the item's record before, and the last new images are the table. Each acknowledged write
+ * has a record, and no refused one has.
+ */
+final class StreamChecker {
+    /** The table as the records up to now make it. */
+    private final Map<ItemKey, Item> images = new HashMap<>();
+
+    private final Set<Write> told = new HashSet<>();
+
+    /** Acknowledged writes for which no check has found a record yet. */
+    private final Set<Write> awaited = new HashSet<>();
+
+    private final Set<Write> refused = new HashSet<>();
+    private long records;
+
+    private record Write(ItemKey key, long number) {
+        @Override
+        public String toString() {
+            return "write " + number + " of " + key;
+        }
+    }
+
+    /** A client has ended a put or an update, which leaves its number in the item. */
+    synchronized void written(ItemKey key, long number, Outcome outcome) {
+        if (outcome.isRefused()) {
+            refused.add(new Write(key, number));
+        } else if (outcome == Outcome.DONE) {
+            awaited.add(new Write(key, number));
+        }
+    }
+
+    synchronized long records() {
+        return records;
+    }
+
+    synchronized void take(Change change) throws FindingException {
+        records++;
+        Item last = images.get(change.key());
+        if (!Objects.equals(last, change.before().orElse(null))
+                || change.before().equals(change.after())) {
+            throw new FindingException(
+                    "the stream skips or repeats a change: %s follows %s"
+                            .formatted(change, Table.describe(last)));
+        }
+        if (change.after().isEmpty()) {
+            images.remove(change.key());
+            return;
+        }
+        images.put(change.key(), change.after().get());
+        if (!told.add(new Write(change.key(), ItemForm.writeId(change.after().get())))) {
+            throw new FindingException("the stream tells a write twice: " + change);
+        }
+    }
+
+    /**
+     * Checks the records up to now against a consistent reading of the table, while no client
+     * writes.
+     *
+     * @return what the stream has not told yet
+     */
+    synchronized Optional<String> check(Map<ItemKey, Item> table) throws FindingException {
+        for (Write write : refused) {
+            if (told.contains(write)) {
+                throw new FindingException(
+                        "the stream tells of a write that was refused: " + write);
+            }
+        }
+        awaited.removeIf(told::contains);
+        return awaited.stream()
+                .map(write -> "no record tells of " + write)
+                .findFirst()
+                .or(() -> CopyChecker.difference(table, images.values()));
+    }
+}

@@ -1,0 +1,71 @@
+package dev.stator.tools.poweroff;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.model.Item;
+import dev.stator.model.history.ItemKey;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StreamCheckerTest {
+    private static final ItemKey KEY = Table.key("a");
+
+    private final StreamChecker checker = new StreamChecker();
+
+    private static @Nullable Item image(long number) {
+        return number == 0 ? null : Items.item(KEY, number);
+    }
+
+    /** A record between the images of two writes; zero stands for no item. */
+    private void take(long before, long after) throws FindingException {
+        checker.take(Items.change(image(before), image(after), false));
+    }
+
+    @Test
+    void eachChangeOnceAndInOrderPasses() throws FindingException {
+        checker.written(KEY, 1, Outcome.DONE);
+        checker.written(KEY, 2, Outcome.UNKNOWN);
+        checker.written(KEY, 3, Outcome.NOT_DONE);
+        checker.written(KEY, 4, Outcome.UNKNOWN);
+        take(0, 1);
+        take(1, 0);
+        take(0, 4);
+        assertThat(checker.check(Items.table(Items.item(KEY, 4)))).isEmpty();
+    }
+
+    @Test
+    void aRecordThatIsSkippedOrRepeatedIsFound() throws FindingException {
+        take(0, 1);
+        assertThatThrownBy(() -> take(2, 3)).hasMessageContaining("skips or repeats");
+        assertThatThrownBy(() -> take(0, 1)).hasMessageContaining("skips or repeats");
+    }
+
+    @Test
+    void aWholeLifeOfAnItemThatIsRepeatedIsFound() throws FindingException {
+        take(0, 1);
+        take(1, 0);
+        assertThatThrownBy(() -> take(0, 1)).hasMessageContaining("twice");
+    }
+
+    @Test
+    void aWholeLifeOfAnItemThatIsSkippedIsFound() throws FindingException {
+        checker.written(KEY, 1, Outcome.DONE);
+        assertThat(checker.check(Items.table()))
+                .contains("no record tells of write 1 of poweroff/a");
+    }
+
+    @Test
+    void aLastDeleteThatIsNotToldIsFound() throws FindingException {
+        take(0, 1);
+        assertThat(checker.check(Items.table()).orElseThrow()).contains("absent at the leader");
+    }
+
+    @Test
+    void aRecordOfARefusedWriteIsFound() throws FindingException {
+        take(0, 1);
+        checker.written(KEY, 1, Outcome.CONDITION_FAILED);
+        assertThatThrownBy(() -> checker.check(Items.table(Items.item(KEY, 1))))
+                .hasMessageContaining("was refused");
+    }
+}
