@@ -20,7 +20,7 @@ record Inspection(Cluster cluster, Checkers checkers, StreamReader reader) {
     /** Checks everything; what needs one node only goes through the given one. */
     void run(Node any) throws FindingException, IOException, InterruptedException {
         long beganSeconds = Instant.now().getEpochSecond();
-        cluster.await("the table cannot be read", any, this::checkHistories);
+        checkItems(any);
         cluster.await(
                 "a transaction is half done",
                 any,
@@ -51,6 +51,11 @@ record Inspection(Cluster cluster, Checkers checkers, StreamReader reader) {
                     member,
                     node -> CopyChecker.differenceOfIndex(Table.read(node), Table.readIndex(node)));
         }
+    }
+
+    /** Checks the histories of the items, which needs no wait for a copy. */
+    void checkItems(Node any) throws FindingException, IOException, InterruptedException {
+        cluster.await("the table cannot be read", any, this::checkHistories);
     }
 
     private Optional<String> checkHistories(NodeClient node)

@@ -128,11 +128,16 @@ public final class PowerOffRun {
         }
         cluster.bringBack();
         awaitWrites(cluster.nodes().members());
+        // Lost writes are looked for first, because a drain or split that was lost takes a timeout.
+        Inspection inspection = new Inspection(cluster, checkers, reader);
+        traffic.stop();
+        inspection.checkItems(anyNode());
+        traffic.start(cluster.nodes().members(), reader);
         changes.awaitDrain();
         splits.await(anyNode());
         traffic.stop();
         traffic.check();
-        new Inspection(cluster, checkers, reader).run(anyNode());
+        inspection.run(anyNode());
         changes.removeDrained();
         cluster.await(
                 "the cluster is not healthy", anyNode(), node -> new AdminApi(node).illness());
