@@ -39,12 +39,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamShardRead implements Question, ReplicaCaller {
     /**
-     * A node that has been silent for as long is not waited for. An exact reader goes on within the
-     * 15 minutes in which its iterator is valid, or has to begin anew.
+     * A node that has been silent for this long is not waited for. An exact reader must continue
+     * within the 15 minutes for which its iterator is valid, or begin again.
      */
     private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-    /** What comes of a read; told once. */
+    /** Receives the outcome of a read, exactly once. */
     interface Receiver {
         void answered(ToReadChanges answer);
 
@@ -55,19 +55,21 @@ final class StreamShardRead implements Question, ReplicaCaller {
     private final GroupId group;
     private final List<NodeId> members = new ArrayList<>();
 
-    /** What was a member once has kept the changes of that time. */
+    /**
+     * The nodes besides the members. A former member keeps the changes from its time as a member.
+     */
     private final List<NodeId> others = new ArrayList<>();
 
     private final ReadChanges request;
     private final boolean exact;
     private final Receiver receiver;
 
-    /** What every node is asked for. */
+    /** The request that every node gets while pages are gathered. */
     private ReadChanges gathered;
 
     private final List<NodeId> asked = new ArrayList<>();
 
-    /** Those whose pages were gathered. */
+    /** The nodes whose pages were gathered. */
     private final List<NodeId> heard = new ArrayList<>();
 
     private @Nullable ChangesRead best;
@@ -141,7 +143,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         }
     }
 
-    /** The next member to ask: suspects come last. Null where no other is worth its time. */
+    /** Returns the next member to ask, suspects last; null if no other is worth asking. */
     private @Nullable NodeId next() {
         NodeId suspect = null;
         for (NodeId member : members) {
@@ -167,7 +169,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         return best == null || best.changes().isEmpty() || lacks(best) ? suspect : null;
     }
 
-    /** Whether the shard may go on. Then a leader alone can say what belongs to it. */
+    /** Returns whether the shard may still grow. Only a leader can then say what belongs to it. */
     private boolean isOpen() {
         return request.untilLsn() == StreamBounds.OPEN;
     }
@@ -176,7 +178,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         return page.missingToLsn() > request.afterLsn();
     }
 
-    /** Whether a node that does not answer at present may have what the page lacks. */
+    /** Returns whether a node that currently does not answer may have what the page lacks. */
     private boolean isAwaited(ChangesRead page) {
         return exact
                 && lacks(page)
@@ -190,8 +192,8 @@ final class StreamShardRead implements Question, ReplicaCaller {
     }
 
     /**
-     * Whether the shard is closed and nobody has more of it: what is left up to its end are entries
-     * that the stream tells nothing of.
+     * Returns whether the shard is closed and no node has more of it, so that the entries up to its
+     * end have no stream records.
      */
     private boolean isAtEnd(ChangesRead page) {
         return heard.containsAll(members)
@@ -204,7 +206,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         return new ChangesRead(page.changes(), request.untilLsn(), page.missingToLsn());
     }
 
-    /** Asks for what nodes have, up to an LSN that is known to be of the shard. */
+    /** Asks the nodes for their changes, up to an LSN that is known to belong to the shard. */
     private void gather(long untilLsn) {
         gathering = true;
         gathered = request.ofNode(untilLsn);
@@ -267,15 +269,18 @@ final class StreamShardRead implements Question, ReplicaCaller {
         }
     }
 
-    /** A node that was no member, or whose changes end where the reader is, has nothing to say. */
+    /**
+     * Returns false for the page of a node that was never a member, or whose changes end at the
+     * reader's position.
+     */
     private boolean tells(ChangesRead page) {
         return !page.changes().isEmpty() || page.readToLsn() > request.afterLsn();
     }
 
     /**
-     * One that goes on where the reader is. Else one with changes: where there are some, another
-     * node that has none lacks them, even if it does not know. Else that which lacks less at the
-     * beginning; else that which goes further.
+     * Compares two pages. The best continues at the reader's position. Next comes a page with
+     * changes, since a node without any then lacks them, even unknowingly. Next comes the page that
+     * lacks less at its beginning, and then the one that reaches further.
      */
     private boolean isBetter(ChangesRead page, ChangesRead than) {
         boolean goesOn = tells(page) && !lacks(page);

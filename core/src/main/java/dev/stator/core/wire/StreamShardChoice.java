@@ -5,17 +5,17 @@ import java.util.Optional;
 
 /** The shards of a stream that a request is about. */
 public sealed interface StreamShardChoice {
-    /** Of no partition: no table has the system group. */
+    /** Chooses no shard: it names the system group, which belongs to no table. */
     StreamShardChoice NONE = new OfGroup(GroupId.SYSTEM.value());
 
-    /** Those of one partition. */
+    /** Chooses the shards of one partition. */
     record OfGroup(long groupId) implements StreamShardChoice {}
 
     /**
-     * The first ones in the order of their ids.
+     * Chooses the first shards in the order of their ids.
      *
-     * @param after those behind this one
-     * @param parent those that go on from this one
+     * @param after only shards after this one are chosen
+     * @param parent only the children of this shard are chosen
      */
     record First(int count, Optional<StreamShardName> after, Optional<StreamShardName> parent)
             implements StreamShardChoice {}

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The shards that one partition adds to a stream, one after the other: each begins where the one
- * before it ended.
+ * The consecutive shards that one partition adds to a stream. Each begins where the previous one
+ * ended.
  *
- * @param origin the shard that the first of them goes on from: one that was forgotten since all its
- *     records are too old, or that of its parent; empty where the partition began with the stream
- * @param openings in their order; none where the partition was split off after the stream had ended
- * @param untilLsn where the last shard ends; as in {@link StreamBounds}
+ * @param origin the parent of the first shard: an expired shard of this partition, or a shard of
+ *     the partition that it was split from; empty if the partition began with the stream
+ * @param openings the beginnings of the shards, in order; none if the partition was split off after
+ *     the stream had ended
+ * @param untilLsn the end of the last shard, as in {@link StreamBounds}
  */
 public record StreamShardLine(
         Optional<StreamShardName> origin, List<Opening> openings, long untilLsn) {
@@ -26,20 +27,20 @@ public record StreamShardLine(
     }
 
     /**
-     * A shard begins.
+     * The beginning of a shard.
      *
-     * @param sinceLsn entries above this one are in it, and not in the one before
-     * @param atMillis since 1970; later than that of the one before
+     * @param sinceLsn entries above this LSN belong to this shard, not to the previous one
+     * @param atMillis the time of opening, since 1970; later than that of the previous shard
      */
     public record Opening(long sinceLsn, long atMillis) {}
 
-    /** The first shard of a partition, as that tells it. */
+    /** Returns the line of a partition that has reported its first shard. */
     public static StreamShardLine first(StreamBounds told, long atMillis) {
         return new StreamShardLine(
                 Optional.empty(), List.of(new Opening(told.sinceLsn(), atMillis)), told.untilLsn());
     }
 
-    /** The shard that was opened last. */
+    /** Returns the opening of the youngest shard. */
     public Opening last() {
         return openings.getLast();
     }
@@ -48,12 +49,14 @@ public record StreamShardLine(
         return untilLsn == StreamBounds.OPEN;
     }
 
-    /** Whether it has the first shard of a stream that was made at this time, and no other. */
+    /**
+     * Returns whether the line has only the first shard of a stream that was created at this time.
+     */
     public boolean isAsItBegan(long atMillis) {
         return origin.isEmpty() && openings.size() == 1 && last().atMillis() == atMillis;
     }
 
-    /** What is known once the partition tells of its last shard: it may be a new one. */
+    /** Returns the line after the partition has reported its last shard, which may be a new one. */
     public StreamShardLine with(StreamBounds told, long nowMillis) {
         List<Opening> all = new ArrayList<>(openings);
         if (told.sinceLsn() > last().sinceLsn()) {
@@ -62,7 +65,9 @@ public record StreamShardLine(
         return new StreamShardLine(origin, all, told.untilLsn());
     }
 
-    /** The line of a child, where this one's last shard began with the split. */
+    /**
+     * Returns the line of a split's child. This line's last shard must have begun with the split.
+     */
     public StreamShardLine branch(long parentGroupId) {
         Opening ended = openings.get(openings.size() - 2);
         return new StreamShardLine(
@@ -71,9 +76,7 @@ public record StreamShardLine(
                 untilLsn);
     }
 
-    /**
-     * The same without the shards that ended at this time, in milliseconds since 1970, or before.
-     */
+    /** Returns the line without the shards that ended at or before this time, since 1970. */
     public StreamShardLine withoutEnded(long groupId, long atMillis) {
         int ended = 0;
         while (ended + 1 < openings.size() && openings.get(ended + 1).atMillis() <= atMillis) {
@@ -88,7 +91,9 @@ public record StreamShardLine(
                         untilLsn);
     }
 
-    /** Where the shard ends in which a reader is who has seen everything up to an LSN. */
+    /**
+     * Returns the end of the shard that holds the position of a reader which has read up to an LSN.
+     */
     public long endAfter(long lsn) {
         for (Opening opening : openings) {
             if (opening.sinceLsn() > lsn) {

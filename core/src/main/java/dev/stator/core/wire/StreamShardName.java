@@ -5,8 +5,8 @@ import java.util.Comparator;
 /**
  * Names a shard within its stream.
  *
- * @param openedAtMillis since 1970
- * @param groupId of the partition that it is of
+ * @param openedAtMillis when the shard was opened, since 1970
+ * @param groupId the group of the shard's partition
  */
 public record StreamShardName(long openedAtMillis, long groupId) {
     /** The order of the ids of shards, in which none comes before its parent. */
@@ -14,7 +14,7 @@ public record StreamShardName(long openedAtMillis, long groupId) {
             Comparator.comparingLong(StreamShardName::openedAtMillis)
                     .thenComparingLong(name -> inId(name.groupId()));
 
-    /** As much of a group as the id of a shard holds. */
+    /** Returns the part of a group's identifier that the id of a shard holds. */
     public static long inId(long groupId) {
         return groupId & 0xFFFF_FFFFL;
     }

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AutoAdminTest {
     private static final int LONG_ENOUGH_MILLIS = 15_000;
 
-    /** So that one message is often overtaken by another. */
+    /** This delay lets one message often overtake another. */
     private static final SmallWorld.Faults SLOW_NETWORK = new SmallWorld.Faults(0, 0, 0, 100);
 
     private final SmallWorld world = new SmallWorld(1);
@@ -682,7 +682,7 @@ class AutoAdminTest {
                 .isEqualTo(new AdminResponse.NotLeader(Optional.empty()));
     }
 
-    /** The word that the leadership has ended overtakes the answer to the write. */
+    /** The news that the leadership has ended overtakes the answer to the write. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void aChangeThatMeetsAHandOverIsDoneOrSentElsewhere(int afterMillis) {

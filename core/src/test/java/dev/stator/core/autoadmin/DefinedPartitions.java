@@ -18,7 +18,7 @@ public final class DefinedPartitions {
 
     private final TreeMap<GroupId, Known> partitions = new TreeMap<>();
 
-    /** Where shards of each partition ended, and others went on. */
+    /** The LSNs at which each partition has closed a stream shard and opened its successor. */
     public final TreeMap<GroupId, List<Long>> ends = new TreeMap<>();
 
     private long lsn;

@@ -95,10 +95,10 @@ public final class SmallWorld {
         boolean up = true;
         long toldMillis;
 
-        /** In which its replica of the system group has led last. */
+        /** The round in which its replica of the system group last led. */
         long round;
 
-        /** What it answers when it is asked. */
+        /** The usage that the node reports. */
         public NodeUsage usage = NodeUsage.NONE;
 
         public Host(NodeId node) {
@@ -161,13 +161,13 @@ public final class SmallWorld {
     public final List<Envelope> transmitted = new ArrayList<>();
     public Faults faults = Faults.NONE;
 
-    /** Tables of which an auto-admin has told that somebody counts on their encryption. */
+    /** The tables that an auto-admin has reported as naming an encryption key. */
     public final List<TableDescriptor> namedKeys = new ArrayList<>();
 
     private final StreamPeriods streamPeriods;
     public final DefinedPartitions partitions = new DefinedPartitions();
 
-    /** For auto-admins that start from now on. */
+    /** The founders that auto-admins get when they start. */
     public List<ClusterNode> founders = SampleTables.NODES;
 
     /** What all nodes offer, and what an auto-admin last said to be in force. */
@@ -177,7 +177,7 @@ public final class SmallWorld {
 
     public int levelInForce;
 
-    /** Whether partitions know their indexes, and whether what was there before is in them. */
+    /** Whether partitions confirm their indexes, and whether they report them as backfilled. */
     public boolean knowsIndexes = true;
 
     public boolean isBackfilled = true;
@@ -188,7 +188,7 @@ public final class SmallWorld {
     /** Messages that never arrive. */
     public Predicate<Envelope> isLost = _ -> false;
 
-    /** What every node says of its change log. */
+    /** The time until which every node claims to keep stream records. */
     public long changesKeptUntilMillis;
 
     /** Groups whose replicas are there and never answer for their partition. */
@@ -199,10 +199,10 @@ public final class SmallWorld {
 
     public Runnable interrupt = () -> {};
 
-    /** All that any node was told. */
+    /** All groups that any node was told have ended. */
     public GroupRanges ended = GroupRanges.NONE;
 
-    /** Told of each request to drop a replica. */
+    /** Runs at each request to drop a replica. */
     public Runnable whenDropping = () -> {};
 
     private final PriorityQueue<Event> events =
@@ -236,7 +236,7 @@ public final class SmallWorld {
         store.whenActivated = this::checkHosted;
     }
 
-    /** One node more runs. */
+    /** Starts one more node. */
     public void start(NodeId node) {
         Host host = new Host(node);
         hosts.put(node, host);
@@ -394,7 +394,7 @@ public final class SmallWorld {
         }
     }
 
-    /** At once: there are no items to copy. */
+    /** Changes the members at once, because there are no items to copy. */
     private void changeMembers(Host leader, ChangeMembers change) {
         ReplicaDescriptor before = leader.held.get(change.group());
         GroupRoute route = leaders.get(change.group());
@@ -560,7 +560,7 @@ public final class SmallWorld {
         tell(host(newLeader), systemRound, true);
     }
 
-    /** The group serves this node again, whose auto-admin heard of nothing. */
+    /** Makes the group serve this node again, without telling its auto-admin. */
     void serveAgain(NodeId node) {
         systemLeader = Optional.of(node);
     }
@@ -636,7 +636,7 @@ public final class SmallWorld {
                 .equals(new TableFound(callId, Optional.empty(), true));
     }
 
-    /** Sends a request to the auto-admin of a node; its answer is found under what is returned. */
+    /** Sends a request to a node's auto-admin, and returns the identifier of the call. */
     public long ask(NodeId node, AdminRequest request) {
         long callId = ++lastCall;
         Address client = new Address(node, Address.Role.ROUTER, 0);

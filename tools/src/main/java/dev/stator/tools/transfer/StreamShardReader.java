@@ -7,24 +7,24 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads one shard page by page. An iterator expires during a long pause of the program, or of
- * whoever takes its output; the reader then finds its place again.
+ * Reads one stream shard page by page. An iterator expires if the program, or the consumer of its
+ * output, pauses for long; the reader then finds its position again.
  */
 final class StreamShardReader {
     private final StreamCalls stream;
     private final String shardId;
     private final Consumer<String> notes;
 
-    /** When it began at the end of the shard; empty where it began with the oldest record. */
+    /** When the reader began at the end of the shard; empty if it began with the oldest record. */
     private final Optional<Instant> since;
 
-    /** Empty once the shard has ended. */
+    /** The iterator of the next page; empty once the shard has ended. */
     private String iterator;
 
     /** The sequence number of the last record that was read; empty before the first. */
     private String lastNumber = "";
 
-    /** Whether it reads records that may be older than those that are wanted. */
+    /** Whether the reader may still get records that are older than the wanted ones. */
     private boolean isCatchingUp;
 
     private boolean isPassingOver;

@@ -11,7 +11,10 @@ import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The ids of shards: when each was opened, and the replication group of its partition. */
+/**
+ * Formats and parses the ids of stream shards. An id holds the time at which the shard was opened,
+ * and the replication group of its partition.
+ */
 final class StreamShardIds {
     private static final Pattern ID = Pattern.compile("shardId-00([0-9]{18})-([0-9a-f]{8})");
     private static final int HEX = 16;
@@ -27,7 +30,7 @@ final class StreamShardIds {
         return StreamShardName.inId(shard.groupId());
     }
 
-    /** Empty where no shard has such an id. */
+    /** Returns the name in an id; empty if no shard can have that id. */
     static Optional<StreamShardName> parse(String shardId) {
         Matcher id = ID.matcher(shardId);
         return id.matches()
@@ -38,9 +41,10 @@ final class StreamShardIds {
     }
 
     /**
-     * A name that comes after the same ids as any text does, which a client may give for an id.
+     * Returns a name that sorts after the same ids as the text does. A client may give any text as
+     * an id.
      *
-     * @return empty where the text comes before all ids
+     * @return empty if the text sorts before all ids
      */
     static Optional<StreamShardName> floor(String text) {
         return parse(text)
@@ -59,7 +63,10 @@ final class StreamShardIds {
                 });
     }
 
-    /** Of the numbers from zero to a bound, by bisection; -1 where the test holds for none. */
+    /**
+     * Returns the greatest number from zero to a bound that passes the test, by bisection; -1 if
+     * none does.
+     */
     private static long greatest(long bound, LongPredicate holds) {
         long found = 0;
         for (long bit = Long.highestOneBit(bound); bit > 0; bit >>= 1) {
@@ -75,7 +82,7 @@ final class StreamShardIds {
                 .findFirst();
     }
 
-    /** The shards in the order of their ids, in which none comes before its parent. */
+    /** Returns the shards in the order of their ids, in which no shard precedes its parent. */
     static List<StreamShard> ordered(StreamDescriptor stream) {
         return stream.shards().stream()
                 .sorted(Comparator.comparing(StreamShard::name, StreamShardName.ORDER))

@@ -13,13 +13,13 @@ import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A place in a shard, as a text that means nothing to clients. Whose stream it is, the text does
- * not say: it is looked for among those of the caller.
+ * A position in a stream shard, as a text that is opaque to clients. The text does not name the
+ * stream's account; the stream is looked up among the caller's.
  *
- * @param sinceMillis where the reader asked for the oldest records, or for those from a time on:
- *     that time, since 1970. Older ones are passed over, and may be gone. {@link #EXACT} where none
- *     may be missing, {@link #SUCCESSOR} where the reader may come from the shard before this one
- * @param issuedAtMillis since 1970
+ * @param sinceMillis if the reader asked for the oldest records, or for those from a given time on:
+ *     that time, since 1970. Older records are skipped, and may be gone. It is {@link #EXACT} if
+ *     none may be missing, and {@link #SUCCESSOR} if the reader may come from the preceding shard
+ * @param issuedAtMillis when the iterator was issued, since 1970
  */
 record StreamShardIterator(
         StreamName stream,
@@ -30,28 +30,31 @@ record StreamShardIterator(
     static final long EXACT = -1;
 
     /**
-     * From the beginning of a shard that goes on from another: nothing is passed over that a node
-     * may have which does not answer at present.
+     * Marks a read from the beginning of a shard with a parent. It skips nothing that a silent node
+     * may have.
      */
     static final long SUCCESSOR = -2;
 
     private static final int VERSION = 1;
 
-    /** The same with the end of the shard. */
+    /** This version adds the end of the shard. */
     private static final int VERSION_WITH_END = 2;
 
-    /** The same with what named sequence numbers are made of; issued from feature level 9 on. */
+    /**
+     * This version adds what named sequence numbers are made of. It is issued from feature level 9
+     * on.
+     */
     private static final int VERSION_WITH_NUMBERS = 3;
 
     private static final int HASH_BYTES = 8;
     private static final long LIFETIME_MILLIS = TimeUnit.MINUTES.toMillis(15);
 
     /**
-     * Between two records of a partition.
+     * A position between two records of a partition.
      *
-     * @param groupId of the partition
-     * @param afterLsn records above this one
-     * @param untilLsn where the shard has ended, if another one goes on from it; else {@link
+     * @param groupId the group of the partition
+     * @param afterLsn the next records lie above this LSN
+     * @param untilLsn the end of the shard if it has a successor; otherwise {@link
      *     StreamBounds#OPEN}
      */
     record Place(long groupId, long afterLsn, long untilLsn) {
@@ -90,9 +93,9 @@ record StreamShardIterator(
     }
 
     /**
-     * Reads an iterator.
+     * Decodes an iterator.
      *
-     * @throws ApiException (validation) if it is none
+     * @throws ApiException a validation error if the text is not an iterator
      */
     static StreamShardIterator decode(String text) {
         try {
@@ -150,24 +153,26 @@ record StreamShardIterator(
         return sinceMillis == EXACT;
     }
 
-    /** Whether to wait for a node that may have records which the others lack. */
+    /** Returns whether to wait for a node that may have records which the others lack. */
     boolean isPatient() {
         return sinceMillis == EXACT || sinceMillis == SUCCESSOR;
     }
 
-    /** Where to go on after a page. */
+    /** Returns the iterator that follows a page. */
     StreamShardIterator next(long readToLsn, boolean hasFound, long nowMillis) {
         return new StreamShardIterator(
                 stream, place.after(readToLsn), numbers, hasFound ? EXACT : sinceMillis, nowMillis);
     }
 
-    /** The same where it is known now that the shard has ended, and another one goes on from it. */
+    /**
+     * Returns this iterator with the end of its shard, which has been closed and has a successor.
+     */
     StreamShardIterator endingAt(long untilLsn) {
         Place ending = new Place(place.groupId(), place.afterLsn(), untilLsn);
         return new StreamShardIterator(stream, ending, numbers, sinceMillis, issuedAtMillis);
     }
 
-    /** Returns the same for a reader that is given a record of this time. */
+    /** Returns this iterator for a reader that has been given a record of this time. */
     StreamShardIterator fromRecordAt(long timestampMicros) {
         return new StreamShardIterator(
                 stream, place, numbers.fromRecordAt(timestampMicros), sinceMillis, issuedAtMillis);

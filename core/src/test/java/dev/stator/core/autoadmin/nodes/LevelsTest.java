@@ -104,7 +104,11 @@ class LevelsTest {
                         Address.admin(NODE_B),
                         new FindingsTold(List.of(large))));
         world.run(1_000);
-        world.host(NODE_D).held.putAll(world.host(NODE_A).held); // It is no member of these.
+        world.host(NODE_D)
+                .held
+                .putAll(
+                        world.host(NODE_A)
+                                .held); // The fourth node is not a member of these groups.
         world.run(1_000);
         world.crash(NODE_A);
         world.run(50_000);
@@ -121,7 +125,7 @@ class LevelsTest {
                 && change.members().stream().anyMatch(each -> each.role() != Member.Role.STORAGE);
     }
 
-    /** Else a node of the version before could still join, or be started again. */
+    /** Otherwise a node of the previous version could still join or restart. */
     @Test
     void aLevelIsInForceOnlyOnceTheSystemGroupHasIt() {
         begin(4);

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CoolingTest {
-    /** Two in each of three zones: 0 and 3, 1 and 4, 2 and 5. */
+    /** Two nodes in each of three zones: 0 and 3, 1 and 4, 2 and 5. */
     private static final List<ClusterNode> NODES =
             IntStream.range(0, 6)
                     .mapToObj(i ->

@@ -169,7 +169,8 @@ class RelocationTest {
                         envelope.message() instanceof UsageTold
                                 && envelope.from().node().equals(NODE_D);
         world.run(6_000);
-        setFreePercent(NODE_A, 14); // By the last word of the other one, that may take from it.
+        setFreePercent(
+                NODE_A, 14); // By its last report, the other node may take replicas from this one.
         world.run(10_000);
         assertThat(sent(ChangeMembers.class)).isEmpty();
 

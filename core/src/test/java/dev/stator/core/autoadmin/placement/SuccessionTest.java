@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who follows whom in a group, one decision after the other. */
+/** Tests which node succeeds which member of a group, one decision after the other. */
 class SuccessionTest {
     private static final NodeId A = new NodeId(0, 1);
     private static final NodeId B = new NodeId(0, 2);
@@ -165,7 +165,7 @@ class SuccessionTest {
         assertThat(next()).isEqualTo(awaiting(C1, C3));
     }
 
-    /** Else the group waits for ever for a node that may never come back. */
+    /** Otherwise the group would wait forever for a node that may never return. */
     @Test
     void nobodyIsGivenItemsWhoIsAway() {
         present = new ArrayList<>(awaiting(C1, C2));
@@ -195,7 +195,7 @@ class SuccessionTest {
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
     }
 
-    /** With that one node the items would be lost, and nobody else could lead. */
+    /** That one node's failure would lose the items, and no other member could lead. */
     @Test
     void aStandInGetsTheItemsAtOnceWhereOneNodeHasThem() {
         away.addAll(List.of(B, C1));
@@ -210,7 +210,7 @@ class SuccessionTest {
         assertThat(next()).as("two nodes have them").contains(new Member(C1, Role.ABSENT));
     }
 
-    /** Nobody can stand in for the second one. */
+    /** No node can stand in for the second absent member. */
     @Test
     void aStandInGetsTheItemsWhereTheOtherStoreIsAwayForWhichNobodyStandsIn() {
         away.add(C1);

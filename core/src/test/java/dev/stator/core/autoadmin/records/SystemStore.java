@@ -36,7 +36,7 @@ public final class SystemStore {
     private final TreeSet<TableId> everCreated = new TreeSet<>();
     private final TreeSet<GroupId> everGiven = new TreeSet<>();
 
-    /** Creations of tables of which nobody was told what came of them. */
+    /** The creations of tables whose outcome the writer was not told. */
     private final Set<PartitionRequest<?>> doubtful = new HashSet<>();
 
     /** Called when a table is made active. */
@@ -65,7 +65,7 @@ public final class SystemStore {
                 .toList();
     }
 
-    /** In the order of their names. */
+    /** Returns the tables in the order of their names. */
     public List<TableRecord> tables() {
         return stored().live().stream()
                 .map(StoredTables.Stored::record)
@@ -73,7 +73,7 @@ public final class SystemStore {
                 .toList();
     }
 
-    /** Tables that are no more, whose streams are kept. */
+    /** Returns the deleted tables whose streams are kept. */
     public List<TableRecord> dropped() {
         return stored().dropped().stream().map(StoredTables.Stored::record).toList();
     }
@@ -83,12 +83,12 @@ public final class SystemStore {
         return stored().unused();
     }
 
-    /** As if damage had taken the item. */
+    /** Removes an item, as damage would. */
     void lose(Item item) {
         items.remove(SystemItems.keyOf(item));
     }
 
-    /** As if an auto-admin had dropped the table before. */
+    /** Stores a dropped table, as an earlier auto-admin would have. */
     public void drop(TableRecord record) {
         items.put(
                 SystemItems.droppedKey(record),
@@ -121,8 +121,8 @@ public final class SystemStore {
     }
 
     /**
-     * Does what is asked, or does not, and nobody is told which. A creation must not be asked for
-     * again: it would take place once more if the table was deleted meanwhile.
+     * Applies a request or not, without telling the writer which. A creation must not be retried:
+     * it would take effect again if the table was deleted meanwhile.
      */
     public void serveUntold(PartitionRequest<?> request, boolean apply) {
         serve(request, apply);

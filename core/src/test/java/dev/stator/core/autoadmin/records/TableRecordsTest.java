@@ -26,6 +26,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -124,7 +125,7 @@ class TableRecordsTest {
             return after;
         }
 
-        /** As a deletion ends where the table has streams. */
+        /** Begins the last step of deleting a table that has streams. */
         void beginRemoval() {
             TableRecord record = record();
             tables.drop(record, _ -> tables.remove(record, commits::add));
@@ -362,6 +363,30 @@ class TableRecordsTest {
 
         assertThat(admin.commits).containsExactly(Commit.REFUSED);
         assertThat(store.table(ACCOUNT, "orders")).contains(before);
+    }
+
+    @Test
+    void identifiersAndTheLevelNeverFall() {
+        Admin admin = withTable(4);
+
+        assertThatThrownBy(() -> admin.records.allocate(Counters.FIRST, _ -> {}))
+                .isInstanceOf(Invariants.Violation.class);
+        assertThatThrownBy(() -> admin.records.raise(ClusterLevel.FIRST, _ -> {}))
+                .isInstanceOf(Invariants.Violation.class);
+        assertThat(admin.calls).isEmpty();
+    }
+
+    @Test
+    void aGroupBelongsToOneTableOnly() {
+        Admin admin = withTable(4);
+        TableDescriptor other =
+                active("other", 2, 1).withPartitions(admin.record().table().partitions());
+
+        admin.tables.create(TableRecord.created(other, null), _ -> {});
+
+        assertThatThrownBy(admin::finish)
+                .isInstanceOf(Invariants.Violation.class)
+                .hasMessageContaining("a group belongs to two tables");
     }
 
     @Test

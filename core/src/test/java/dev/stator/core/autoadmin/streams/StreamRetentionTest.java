@@ -31,7 +31,7 @@ class StreamRetentionTest {
 
     private final SmallWorld world = new SmallWorld(1, RETENTION_MILLIS);
 
-    /** It had a stream for each of these times. */
+    /** Stores a dropped table that had a stream for each of these times. */
     private void drop(int id, long... endedAtMillis) {
         List<StreamRecord> streams = new ArrayList<>();
         for (long millis : endedAtMillis) {

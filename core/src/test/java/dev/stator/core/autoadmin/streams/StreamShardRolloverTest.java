@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Shards that become old. */
+/** Tests that old stream shards are closed and get successors. */
 class StreamShardRolloverTest {
     private static final String TABLE = "orders";
     private static final String LABEL = "2001-01-01T00:00:00.000";
@@ -42,7 +42,7 @@ class StreamShardRolloverTest {
     private static final int RETENTION_MILLIS = 200_000;
     private static final StreamPeriods PERIODS = new StreamPeriods(RETENTION_MILLIS, SHARD_MILLIS);
 
-    /** Until a shard is seen to be old, and its end is known. */
+    /** How long it may take until an old shard is noticed and its end is recorded. */
     private static final int LATE_MILLIS = SHARD_MILLIS / 5;
 
     private final SmallWorld world = new SmallWorld(1, PERIODS);
@@ -248,7 +248,9 @@ class StreamShardRolloverTest {
         }
     }
 
-    /** Up to the first shards that end; returns how many messages came before that. */
+    /**
+     * Runs until the first shards end, and returns how many messages were delivered before that.
+     */
     private static long live(SmallWorld world) {
         world.lead(NODE_A);
         world.run(200);

@@ -47,7 +47,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The way of a global secondary index that is added to a table in use, and removed. */
+/** Tests the steps of adding a global secondary index to a table in use, and of removing it. */
 public class IndexWorkTest {
     private static final String TABLE = "orders";
     private static final String INDEX = "by-day";
@@ -56,7 +56,7 @@ public class IndexWorkTest {
     /** How long routers use what they were told. */
     private static final long AGE = TimeUnit.NANOSECONDS.toMillis(RouterLimits.MAX_TABLE_AGE_NANOS);
 
-    /** After partitions have an index, it is ACTIVE by then. */
+    /** An index is ACTIVE within this time after the partitions have it. */
     private static final int WINDOW_MILLIS = 500;
 
     /** So that a change is written while another one is decided on. */
@@ -424,7 +424,7 @@ public class IndexWorkTest {
                 .isGreaterThan(AGE);
     }
 
-    /** For how long the first has been true when the second comes true, whatever else changes. */
+    /** Returns how long the first condition has held when the second comes true. */
     private long millisBetween(BooleanSupplier first, BooleanSupplier second) {
         long otherwiseMillis = world.nowMillis;
         boolean disturbed = false;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The way of a table's stream, and of its time to live, from the request to the partitions. */
+/** Tests the steps of a change of stream or time to live, from the request to the partitions. */
 class StreamWorkTest {
     private static final String TABLE = "orders";
     private static final int LONG_ENOUGH_MILLIS = 15_000;
@@ -213,7 +213,7 @@ class StreamWorkTest {
         world.run(LONG_ENOUGH_MILLIS);
         assertThat(record().status()).isEqualTo(TableStatus.ACTIVE);
         assertThat(record().isDefined()).isFalse();
-        world.begin(expire("end")); // Before all know the first.
+        world.begin(expire("end")); // The second change comes before all partitions know the first.
         world.knowsIndexes = true;
         runUntil(() -> record().isDefined());
         world.run(LONG_ENOUGH_MILLIS);
@@ -304,7 +304,7 @@ class StreamWorkTest {
         assertThat(dropped.bounds().get(0).untilLsn()).isLessThan(StreamBounds.UNTOLD);
     }
 
-    /** Else records would be lost that the nodes have which are away. */
+    /** Otherwise the records on the nodes that are away would be lost. */
     @Test
     void theEndOfAStreamWaitsForTheNodesThatCanTellIt() {
         begin();
