@@ -99,22 +99,22 @@ public final class SystemItems {
     static final Condition ABSENT =
             new Condition.AttributeNotExists(DocumentPath.of(PARTITION_KEY));
 
-    static final SystemRecord.Format<ClusterLevel> LEVEL_FORMAT =
-            new SystemRecord.Format<>(
+    static final RecordFormat<ClusterLevel> LEVEL_FORMAT =
+            new RecordFormat<>(
                     PlacementKey.of(LEVELS, CLUSTER),
                     ClusterLevel.FIRST,
                     SystemItems::decodeLevel,
                     SystemItems::encodeLevel,
                     level -> hasLevel(level.number()));
-    static final SystemRecord.Format<EventList> EVENTS_FORMAT =
-            new SystemRecord.Format<>(
+    static final RecordFormat<EventList> EVENTS_FORMAT =
+            new RecordFormat<>(
                     PlacementKey.of(EVENT_LIST, CLUSTER),
                     EventList.NONE,
                     SystemItems::decodeEvents,
                     SystemItems::encode,
                     events -> hasVersion(events.version()));
-    static final SystemRecord.Format<Counters> COUNTERS_FORMAT =
-            new SystemRecord.Format<>(
+    static final RecordFormat<Counters> COUNTERS_FORMAT =
+            new RecordFormat<>(
                     COUNTERS_KEY,
                     Counters.FIRST,
                     SystemItems::decodeCounters,
@@ -123,8 +123,8 @@ public final class SystemItems {
 
     private SystemItems() {}
 
-    static SystemRecord.Format<NodeList> nodesFormat(List<ClusterNode> founders) {
-        return new SystemRecord.Format<>(
+    static RecordFormat<NodeList> nodesFormat(List<ClusterNode> founders) {
+        return new RecordFormat<>(
                 PlacementKey.of(NODE_LIST, CLUSTER),
                 new NodeList(0, founders),
                 SystemItems::decodeNodes,

@@ -383,8 +383,10 @@ class TableRecordsTest {
                 active("other", 2, 1).withPartitions(admin.record().table().partitions());
 
         admin.tables.create(TableRecord.created(other, null), _ -> {});
+        PartitionResponse written =
+                new SystemStore().serve(admin.calls.getFirst().request(), false);
 
-        assertThatThrownBy(admin::finish)
+        assertThatThrownBy(() -> admin.answer(admin.calls.getFirst(), written))
                 .isInstanceOf(Invariants.Violation.class)
                 .hasMessageContaining("a group belongs to two tables");
     }
