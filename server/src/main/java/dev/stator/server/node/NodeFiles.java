@@ -234,6 +234,10 @@ public final class NodeFiles implements AutoCloseable {
         if (areInMemory()) {
             return new MemoryPartitionStore();
         }
+        if (identity.initialized()) {
+            // Opening the store writes to it, and a start without a WAL is refused.
+            SharedWal.checkPresent(disk.subdirectory(WAL_DIRECTORY));
+        }
         Path directory = path.get().resolve(STORE_DIRECTORY);
         RocksStoreOptions sized = StoreSizing.of(memory);
         RocksStoreOptions options = LOSES_UNSYNCED ? sized.losingUnsynced() : sized;

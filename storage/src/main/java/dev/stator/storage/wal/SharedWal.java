@@ -144,6 +144,11 @@ public final class SharedWal implements AutoCloseable {
         return new SharedWal(disk, node, options, new WalReplay(disk, node, visitor).run());
     }
 
+    /** Fails as {@link #open} does where the directory has no log, and changes nothing. */
+    public static void checkPresent(Disk disk) throws IOException {
+        WalReplay.segmentsOf(disk);
+    }
+
     /** What opening the log found. */
     public WalRecovery recovery() {
         return recovery;

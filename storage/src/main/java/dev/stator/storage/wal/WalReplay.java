@@ -46,12 +46,18 @@ final class WalReplay {
         this.visitor = visitor;
     }
 
-    Result run() throws IOException {
-        Segment.deleteUnfinished(disk);
+    /** Returns the numbers of the log's segments, of which there is one at least. */
+    static List<Long> segmentsOf(Disk disk) throws IOException {
         List<Long> found = Segment.numbers(disk);
         if (found.isEmpty()) {
-            throw new CorruptWalException(Segment.name(first), 0, "the log has no segment");
+            throw new CorruptWalException(Segment.name(Segment.FIRST), 0, "the log has no segment");
         }
+        return found;
+    }
+
+    Result run() throws IOException {
+        Segment.deleteUnfinished(disk);
+        List<Long> found = segmentsOf(disk);
         long newest = found.getLast();
         long oldest = oldestWithoutGap(found);
         for (long number = oldest; number <= newest && active == null; number++) {
