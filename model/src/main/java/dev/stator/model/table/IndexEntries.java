@@ -59,11 +59,6 @@ public final class IndexEntries {
         return projectsAll() || projected.contains(attribute);
     }
 
-    /** The attributes that entries hold, unless they hold all. */
-    public SequencedSet<String> projectedNames() {
-        return projected;
-    }
-
     /** The attributes of a key into the index: those of the table and of the index. */
     public List<String> keyNames() {
         SequencedSet<String> names = new LinkedHashSet<>(tableKey.names());

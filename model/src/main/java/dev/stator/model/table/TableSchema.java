@@ -36,11 +36,6 @@ public record TableSchema(
         return new TableSchema(key, definitions, List.of(), List.of());
     }
 
-    /** Whether there is any secondary index. */
-    public boolean isIndexed() {
-        return !localIndexes.isEmpty() || !globalIndexes.isEmpty();
-    }
-
     /**
      * What a partition of the table must know to keep the entries of the local indexes: the schema
      * without the global ones. Empty for a table without local indexes.

@@ -29,10 +29,6 @@ final class ConfigSection {
         return scalar(key).map(YamlNode.Scalar::text);
     }
 
-    String requiredText(String key) {
-        return text(key).orElseThrow(() -> missing(key));
-    }
-
     /** A text that {@code parse} turns into a value, or refuses by a {@link ConfigException}. */
     <T> Optional<T> parsed(String key, Function<String, T> parse) {
         return scalar(key)
