@@ -141,7 +141,7 @@ final class Tenure {
             case AdminRequest.DeleteTable delete -> tables.delete(delete, reply);
             case AdminRequest.ChangePolicy change -> tables.change(change, reply);
             case AdminRequest.DescribeStream describe -> streams.describe(describe, reply);
-            case AdminRequest.DescribeShards describe -> streams.describe(describe, reply);
+            case AdminRequest.DescribeStreamShards describe -> streams.describe(describe, reply);
             case AdminRequest.ListStreams list -> streams.list(list, reply);
             case AdminRequest.AboutStreamResource about -> streams.request(about, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);

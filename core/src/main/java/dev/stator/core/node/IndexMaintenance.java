@@ -19,7 +19,7 @@ import dev.stator.core.wire.IndexMessage.AskLog;
 import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
 import dev.stator.core.wire.IndexMessage.ChangesTaken;
 import dev.stator.core.wire.IndexMessage.DefineTable;
-import dev.stator.core.wire.IndexMessage.EndShard;
+import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.IndexMessage.EntriesListed;
 import dev.stator.core.wire.IndexMessage.ListEntries;
 import dev.stator.core.wire.IndexMessage.LogTold;
@@ -165,7 +165,7 @@ final class IndexMaintenance implements FeedHost {
                     define(question);
                 }
             }
-            case EndShard end -> endShard(from, end);
+            case EndStreamShard end -> endStreamShard(from, end);
             case TakeChanges take -> take(from, take);
             case AskLog ask -> tellLog(from, ask);
             case ListEntries list -> list(from, list);
@@ -208,12 +208,12 @@ final class IndexMaintenance implements FeedHost {
                         replica.partition().tableCatalog().flatMap(TableCatalog::stream)));
     }
 
-    private void endShard(Address from, EndShard end) {
+    private void endStreamShard(Address from, EndStreamShard end) {
         if (!replica.isUsable() || !replica.group().leads()) {
             return;
         }
         Partition partition = replica.partition();
-        partition.endShard(
+        partition.endStreamShard(
                 new StreamBounds(end.label(), end.sinceLsn(), StreamBounds.OPEN),
                 replica.group().lastLsn() + 1,
                 () ->

@@ -461,14 +461,14 @@ public final class Partition {
             host.answer(caller, refusal);
             return;
         }
-        long shardLsn = rules.shardLsn(takenLsn);
+        long streamShardLsn = rules.streamShardLsn(takenLsn);
         if (read.isOfEnd()) {
-            host.answer(caller, new PartitionResponse.ChangesRead(List.of(), takenLsn, shardLsn));
+            host.answer(caller, new PartitionResponse.ChangesRead(List.of(), takenLsn, streamShardLsn));
             return;
         }
         long after = read.afterLsn();
-        if (!read.ofAnyNode() && after < shardLsn && shardLsn < read.untilLsn()) {
-            host.answer(caller, new PartitionResponse.ShardEnded());
+        if (!read.ofAnyNode() && after < streamShardLsn && streamShardLsn < read.untilLsn()) {
+            host.answer(caller, new PartitionResponse.StreamShardEnded());
             return;
         }
         if (after < host.forgottenLsn()) {
@@ -525,11 +525,11 @@ public final class Partition {
      * @param nextLsn what is proposed next has this LSN
      * @param known called when there is a later shard than that; not where none can be made now
      */
-    public void endShard(StreamBounds shard, long nextLsn, Runnable known) {
+    public void endStreamShard(StreamBounds shard, long nextLsn, Runnable known) {
         if (!serving.servesAll() || !rules.settled()) {
             return;
         }
-        Optional<TableCatalog> next = rules.withShardEnded(shard, nextLsn);
+        Optional<TableCatalog> next = rules.withStreamShardEnded(shard, nextLsn);
         if (next.isEmpty()) {
             known.run();
         } else if (propose(next.get(), known)) {

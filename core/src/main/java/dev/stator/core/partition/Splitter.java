@@ -177,7 +177,7 @@ public final class Splitter {
         if (parts.rules().local().exist() && !key.isBetweenCollections()) {
             return Optional.of("the key may divide an item collection with local indexes");
         }
-        if (!parts.rules().openShard().equals(order.table().flatMap(TableView::shard))) {
+        if (!parts.rules().openStreamShard().equals(order.table().flatMap(TableView::streamShard))) {
             return Optional.of("its stream has changed");
         }
         return parts.rules().catalog().stream()
@@ -198,8 +198,8 @@ public final class Splitter {
         TableRules rules = parts.rules();
         KeyRange range = new KeyRange(order.key(), partition.descriptor().range().to());
         Optional<TableCatalog> catalog =
-                rules.openShard()
-                        .flatMap(shard -> rules.withShardEnded(shard, group.nextLsn()))
+                rules.openStreamShard()
+                        .flatMap(shard -> rules.withStreamShardEnded(shard, group.nextLsn()))
                         .or(rules::catalog);
         List<Member> members = new ArrayList<>(group.members());
         members.sort(Comparator.comparing(member -> !member.node().equals(order.first())));

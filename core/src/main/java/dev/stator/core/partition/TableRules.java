@@ -49,10 +49,10 @@ final class TableRules {
     private Tracking tracking = Tracking.NONE;
 
     /** Where the last shard of the stream begins; zero where there is no stream. */
-    private long shardLsn;
+    private long streamShardLsn;
 
     /** The same in the catalog that was applied last. */
-    private long appliedShardLsn;
+    private long appliedStreamShardLsn;
 
     TableRules(LocalIndexes local) {
         this.local = local;
@@ -75,7 +75,7 @@ final class TableRules {
         keyNames = new LinkedHashSet<>(local.keyNames());
         entries = new ArrayList<>();
         tracking = Tracking.of(known);
-        shardLsn =
+        streamShardLsn =
                 Optional.ofNullable(known)
                         .flatMap(TableCatalog::stream)
                         .map(StreamBounds::sinceLsn)
@@ -147,7 +147,7 @@ final class TableRules {
 
     void applied() {
         settled = true;
-        appliedShardLsn = shardLsn;
+        appliedStreamShardLsn = streamShardLsn;
     }
 
     /**
@@ -158,7 +158,7 @@ final class TableRules {
      *     begins with the next
      * @return empty where that is not the last shard any more, or the stream is disabled
      */
-    Optional<TableCatalog> withShardEnded(StreamBounds shard, long lsn) {
+    Optional<TableCatalog> withStreamShardEnded(StreamBounds shard, long lsn) {
         TableCatalog known = catalog;
         return known == null || !known.stream().equals(Optional.of(shard))
                 ? Optional.empty()
@@ -172,13 +172,13 @@ final class TableRules {
     }
 
     /** The shard of the stream that takes records, if any does. */
-    Optional<StreamBounds> openShard() {
+    Optional<StreamBounds> openStreamShard() {
         return catalog().flatMap(TableCatalog::stream).filter(StreamBounds::isOpen);
     }
 
     /** Where the last shard of the stream begins, as far as the log is committed. */
-    long shardLsn(long committedLsn) {
-        return shardLsn <= committedLsn ? shardLsn : appliedShardLsn;
+    long streamShardLsn(long committedLsn) {
+        return streamShardLsn <= committedLsn ? streamShardLsn : appliedStreamShardLsn;
     }
 
     /**

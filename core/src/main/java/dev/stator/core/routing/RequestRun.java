@@ -181,7 +181,7 @@ final class RequestRun implements OperationContext {
     }
 
     @Override
-    public void readShard(
+    public void readStreamShard(
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
             boolean exact,

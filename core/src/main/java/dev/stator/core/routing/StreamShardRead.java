@@ -8,7 +8,7 @@ import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
-import dev.stator.core.wire.PartitionResponse.ShardEnded;
+import dev.stator.core.wire.PartitionResponse.StreamShardEnded;
 import dev.stator.core.wire.PartitionResponse.ToReadChanges;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.error.ApiError;
@@ -236,7 +236,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 ended = true;
                 receiver.answered(page);
             }
-            case ShardEnded over -> {
+            case StreamShardEnded over -> {
                 ended = true;
                 receiver.answered(over);
             }

@@ -37,7 +37,7 @@ final class AdminCodec {
     private static final int LIST_EVENTS = 16;
     private static final int REPLACE_NODE = 17;
     private static final int LIST_PARTITIONS = 18;
-    private static final int DESCRIBE_SHARDS = 19;
+    private static final int DESCRIBE_STREAM_SHARDS = 19;
     private static final int LIST_STREAM_TAGS = 20;
     private static final int CHANGE_STREAM_TAGS = 21;
     private static final int DESCRIBE_STREAM_POLICY = 22;
@@ -155,7 +155,7 @@ final class AdminCodec {
                 writer.writeString(accountId);
                 StreamFields.write(writer, stream);
             }
-            case AdminRequest.DescribeShards describe -> writeDescribeShards(writer, describe);
+            case AdminRequest.DescribeStreamShards describe -> writeDescribeStreamShards(writer, describe);
             case AdminRequest.ListStreams list -> {
                 writer.writeByte(LIST_STREAMS);
                 writer.writeString(list.accountId());
@@ -174,9 +174,9 @@ final class AdminCodec {
         }
     }
 
-    private static void writeDescribeShards(
-            BinaryWriter writer, AdminRequest.DescribeShards describe) {
-        writer.writeByte(DESCRIBE_SHARDS);
+    private static void writeDescribeStreamShards(
+            BinaryWriter writer, AdminRequest.DescribeStreamShards describe) {
+        writer.writeByte(DESCRIBE_STREAM_SHARDS);
         writer.writeString(describe.accountId());
         StreamFields.write(writer, describe.stream());
         StreamFields.write(writer, describe.choice());
@@ -258,8 +258,8 @@ final class AdminCodec {
             case DESCRIBE_STREAM ->
                     new AdminRequest.DescribeStream(
                             reader.readString(), StreamFields.readName(reader));
-            case DESCRIBE_SHARDS ->
-                    new AdminRequest.DescribeShards(
+            case DESCRIBE_STREAM_SHARDS ->
+                    new AdminRequest.DescribeStreamShards(
                             reader.readString(),
                             StreamFields.readName(reader),
                             StreamFields.readChoice(reader));

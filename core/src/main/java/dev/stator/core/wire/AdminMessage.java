@@ -139,8 +139,8 @@ public sealed interface AdminMessage extends Message {
         record DescribeStream(String accountId, StreamName stream)
                 implements AdminRequest, ReadOnly {}
 
-        /** The same with only those partitions that some shards are of. */
-        record DescribeShards(String accountId, StreamName stream, StreamShardChoice choice)
+        /** The same with only those partitions that some stream shards are of. */
+        record DescribeStreamShards(String accountId, StreamName stream, StreamShardChoice choice)
                 implements AdminRequest, ReadOnly {}
 
         /** A request about the tags or the resource-based policy of a stream. */
@@ -288,7 +288,7 @@ public sealed interface AdminMessage extends Message {
         record Stream(StreamDescriptor stream) implements AdminResponse {}
 
         /**
-         * A stream of a cluster whose sequence numbers name their shard.
+         * A stream of a cluster whose sequence numbers name their stream shard.
          *
          * @param sinceMillis from when on they do, since 1970
          */

@@ -75,7 +75,7 @@ public final class FeatureLevel {
     /** Global indexes are fed from the log and its files, and repaired where those have a gap. */
     public static final int RECORDS_IN_LOG = 8;
 
-    /** The sequence numbers of stream records name their shard. */
+    /** The sequence numbers of stream records name their stream shard. */
     public static final int NAMED_NUMBERS = 9;
 
     /** Streams have tags and resource-based policies. */
@@ -173,7 +173,7 @@ public final class FeatureLevel {
     public static AdminResponse answerOfOlder(AdminRequest request) {
         return switch (request) {
             case AdminRequest.ListStreams _ -> new AdminResponse.StreamNames(List.of(), false);
-            case AdminRequest.DescribeShards _ -> WHOLE_STREAMS_ONLY;
+            case AdminRequest.DescribeStreamShards _ -> WHOLE_STREAMS_ONLY;
             case AdminRequest.DescribeStream _ ->
                     new AdminResponse.Failed(
                             new ApiError.ResourceNotFound(

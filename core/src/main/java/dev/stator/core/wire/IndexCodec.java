@@ -18,7 +18,7 @@ final class IndexCodec {
     private static final int TAKE_CHANGES = 3;
     private static final int CHANGES_TAKEN = 4;
     private static final int CHANGES_NOT_TAKEN = 5;
-    private static final int END_SHARD = 7;
+    private static final int END_STREAM_SHARD = 7;
     private static final int ASK_LOG = 8;
     private static final int LOG_TOLD = 9;
     private static final int LIST_ENTRIES = 10;
@@ -47,8 +47,8 @@ final class IndexCodec {
                 Fields.writeList(writer, backfilled, (out, id) -> out.writeVarint(id.value()));
                 stream.ifPresent(bounds -> StreamFields.write(writer, bounds));
             }
-            case IndexMessage.EndShard(long callId, var group, var label, long sinceLsn) -> {
-                start(writer, END_SHARD, callId);
+            case IndexMessage.EndStreamShard(long callId, var group, var label, long sinceLsn) -> {
+                start(writer, END_STREAM_SHARD, callId);
                 Fields.writeGroup(writer, group);
                 writer.writeString(label);
                 writer.writeVarint(sinceLsn);
@@ -133,8 +133,8 @@ final class IndexCodec {
                             kind == TABLE_WITH_STREAM_DEFINED
                                     ? Optional.of(StreamFields.readBounds(reader))
                                     : Optional.empty());
-            case END_SHARD ->
-                    new IndexMessage.EndShard(
+            case END_STREAM_SHARD ->
+                    new IndexMessage.EndStreamShard(
                             callId,
                             Fields.readGroup(reader),
                             reader.readString(),

@@ -49,7 +49,7 @@ public sealed interface IndexMessage extends Message {
      *
      * @param sinceLsn where the shard begins that is to end
      */
-    record EndShard(long callId, GroupId group, String label, long sinceLsn)
+    record EndStreamShard(long callId, GroupId group, String label, long sinceLsn)
             implements IndexMessage {}
 
     /**

@@ -47,7 +47,7 @@ public sealed interface Message
                     SplitMessage.SplitPartition _,
                     SplitMessage.HostChild _,
                     IndexMessage.DefineTable _,
-                    IndexMessage.EndShard _,
+                    IndexMessage.EndStreamShard _,
                     IndexMessage.TakeChanges _,
                     IndexMessage.ChangesTaken _,
                     IndexMessage.AboutGap _,

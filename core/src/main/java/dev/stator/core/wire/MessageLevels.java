@@ -127,7 +127,7 @@ final class MessageLevels {
                     PartitionResponse.Indeterminate _ ->
                     FIRST;
             case PartitionResponse.ChangesRead _ -> STREAMS;
-            case PartitionResponse.ShardEnded _, PartitionResponse.KeptChanges _ -> NODES_JOIN;
+            case PartitionResponse.StreamShardEnded _, PartitionResponse.KeptChanges _ -> NODES_JOIN;
             case PartitionResponse.Moved _ -> SPLITS;
             case PartitionResponse.Overloaded _ -> DEADLINES;
         };
@@ -167,7 +167,7 @@ final class MessageLevels {
                     FIRST;
             case IndexMessage.TableDefined defined ->
                     defined.stream().isPresent() ? STREAMS : FIRST;
-            case IndexMessage.EndShard _ -> NODES_JOIN;
+            case IndexMessage.EndStreamShard _ -> NODES_JOIN;
             case IndexMessage.AskLog _,
                     IndexMessage.LogTold _,
                     IndexMessage.ListEntries _,
@@ -209,7 +209,7 @@ final class MessageLevels {
                     NODES_JOIN;
             case AdminRequest.ReplaceNode _ -> PLACEMENT;
             case AdminRequest.ListPartitions _ -> SPLITS;
-            case AdminRequest.DescribeShards _ -> PARTITIONS_APART;
+            case AdminRequest.DescribeStreamShards _ -> PARTITIONS_APART;
             case AdminRequest.ListStreamTags _,
                     AdminRequest.ChangeStreamTags _,
                     AdminRequest.DescribeStreamPolicy _,

@@ -42,7 +42,7 @@ final class PartitionCodec {
     private static final int GOT_VERSION = 13;
     private static final int CHANGES_READ = 14;
     private static final int KEPT_CHANGES = 15;
-    private static final int SHARD_ENDED = 16;
+    private static final int STREAM_SHARD_ENDED = 16;
     private static final int MOVED = 17;
     private static final int OVERLOADED = 30;
 
@@ -301,7 +301,7 @@ final class PartitionCodec {
                 writer.writeByte(KEPT_CHANGES);
                 writer.writeVarint(untilMillis);
             }
-            case PartitionResponse.ShardEnded() -> writer.writeByte(SHARD_ENDED);
+            case PartitionResponse.StreamShardEnded() -> writer.writeByte(STREAM_SHARD_ENDED);
             case PartitionResponse.Moved moved -> write(writer, moved);
         }
     }
@@ -380,7 +380,7 @@ final class PartitionCodec {
             case KEPT_CHANGES -> new PartitionResponse.KeptChanges(reader.readVarint());
             case MOVED ->
                     new PartitionResponse.Moved(Fields.readGroup(reader), Fields.readRange(reader));
-            case SHARD_ENDED -> new PartitionResponse.ShardEnded();
+            case STREAM_SHARD_ENDED -> new PartitionResponse.StreamShardEnded();
             default -> throw Fields.unknown("kind of answer of a partition", kind);
         };
     }

@@ -120,7 +120,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
      *
      * @param afterLsn changes above this one
      * @param untilLsn up to this one; {@link StreamBounds#OPEN} where the reader knows no end of
-     *     its shard
+     *     its stream shard
      * @param bounds of the page; the change that reaches the bytes is the last one
      * @param ofAnyNode whether a node answers with what it has, and not only a leader
      */
@@ -128,7 +128,7 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             implements PartitionRequest<ToReadChanges> {
         /**
          * Asks where the log ends: the answer has no changes and is read to there. What is missing
-         * of it is not of the shard that is open now.
+         * of it is not of the stream shard that is open now.
          */
         public static final ReadChanges OF_END =
                 new ReadChanges(Long.MAX_VALUE, Long.MAX_VALUE, new PageBounds(0, 0), false);

@@ -182,10 +182,10 @@ public sealed interface PartitionResponse {
     }
 
     /**
-     * The shard in which the reader is has ended, and another one goes on from it. The control
+     * The stream shard in which the reader is has ended, and another one goes on from it. The control
      * plane knows where.
      */
-    record ShardEnded() implements ToReadChanges {}
+    record StreamShardEnded() implements ToReadChanges {}
 
     /**
      * What the node's change log has can be read up to a time.

@@ -106,7 +106,7 @@ final class SplitCodec {
     private static void writeView(BinaryWriter writer, TableView view) {
         writer.writeVarint(view.version());
         ItemCodec.write(writer, TableDescriptorCodec.toItem(view.definition()));
-        Fields.writeOptional(writer, view.shard(), StreamFields::write);
+        Fields.writeOptional(writer, view.streamShard(), StreamFields::write);
     }
 
     private static TableView readView(BinaryReader reader) {

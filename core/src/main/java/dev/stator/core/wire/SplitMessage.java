@@ -69,9 +69,9 @@ public sealed interface SplitMessage extends Message {
      * What auto-admin goes by.
      *
      * @param version of the table's record; zero where the partition is to keep what it knows
-     * @param shard the open one that the record has of the partition
+     * @param streamShard the partition's open stream shard, according to the table's record
      */
-    record TableView(long version, TableDefinition definition, Optional<StreamBounds> shard) {}
+    record TableView(long version, TableDefinition definition, Optional<StreamBounds> streamShard) {}
 
     /**
      * The partition's log says what has become of a split.

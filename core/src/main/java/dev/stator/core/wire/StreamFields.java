@@ -56,8 +56,8 @@ public final class StreamFields {
             case StreamShardChoice.First(int count, var after, var parent) -> {
                 writer.writeByte(FIRST);
                 writer.writeVarint(count);
-                writeShard(writer, after);
-                writeShard(writer, parent);
+                writeStreamShard(writer, after);
+                writeStreamShard(writer, parent);
             }
         }
     }
@@ -68,12 +68,12 @@ public final class StreamFields {
             case OF_GROUP -> new StreamShardChoice.OfGroup(reader.readVarint());
             case FIRST ->
                     new StreamShardChoice.First(
-                            reader.readVarint32(), readShard(reader), readShard(reader));
+                            reader.readVarint32(), readStreamShard(reader), readStreamShard(reader));
             default -> throw Fields.unknown("choice of shards", kind);
         };
     }
 
-    private static void writeShard(BinaryWriter writer, Optional<StreamShardName> shard) {
+    private static void writeStreamShard(BinaryWriter writer, Optional<StreamShardName> shard) {
         Fields.writeOptional(
                 writer,
                 shard,
@@ -83,7 +83,7 @@ public final class StreamFields {
                 });
     }
 
-    private static Optional<StreamShardName> readShard(BinaryReader reader) {
+    private static Optional<StreamShardName> readStreamShard(BinaryReader reader) {
         return Fields.readOptional(
                 reader, in -> new StreamShardName(in.readVarint(), in.readVarint()));
     }
@@ -158,7 +158,7 @@ public final class StreamFields {
     }
 
     private static void write(BinaryWriter writer, StreamShardLine line) {
-        writeShard(writer, line.origin());
+        writeStreamShard(writer, line.origin());
         Fields.writeList(
                 writer,
                 line.openings(),
@@ -171,7 +171,7 @@ public final class StreamFields {
 
     private static StreamShardLine readLine(BinaryReader reader) {
         return new StreamShardLine(
-                readShard(reader),
+                readStreamShard(reader),
                 Fields.readList(
                         reader,
                         2,

@@ -1,7 +1,7 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.wire.IndexMessage.DefineTable;
-import dev.stator.core.wire.IndexMessage.EndShard;
+import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableSettings;
@@ -43,7 +43,7 @@ public final class DefinedPartitions {
     }
 
     /** Begins another shard where the partition has none after the one that is to end. */
-    Known endShard(EndShard end) {
+    Known endStreamShard(EndStreamShard end) {
         Known before = partitions.get(end.group());
         if (before == null) {
             throw new AssertionError("not defined: " + end);

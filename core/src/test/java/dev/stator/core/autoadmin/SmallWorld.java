@@ -22,7 +22,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.IndexMessage.DefineTable;
-import dev.stator.core.wire.IndexMessage.EndShard;
+import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.MembershipMessage.ChangeMembers;
 import dev.stator.core.wire.MembershipMessage.TellRemoved;
@@ -382,7 +382,7 @@ public final class SmallWorld {
             }
             case SplitPartition _ -> {} // A test answers for the parent.
             case DefineTable define -> defined(host, envelope, define);
-            case EndShard end -> endShard(host, envelope, end);
+            case EndStreamShard end -> endStreamShard(host, envelope, end);
             case Message other -> throw new AssertionError("not expected: " + other);
         }
     }
@@ -431,11 +431,11 @@ public final class SmallWorld {
                         partitions.define(define).stream()));
     }
 
-    private void endShard(Host host, Envelope envelope, EndShard end) {
+    private void endStreamShard(Host host, Envelope envelope, EndStreamShard end) {
         if (leaderless.contains(end.group()) || !host.held.containsKey(end.group())) {
             return;
         }
-        DefinedPartitions.Known known = partitions.endShard(end);
+        DefinedPartitions.Known known = partitions.endStreamShard(end);
         reply(
                 envelope,
                 new TableDefined(

@@ -76,7 +76,7 @@ class IndexMaintenanceTest extends ServingFixture {
         StreamBounds first = sent(TableDefined.class).getLast().stream().orElseThrow();
         put();
 
-        deliver(B, new IndexMessage.EndShard(2, GROUP, "label", first.sinceLsn()));
+        deliver(B, new IndexMessage.EndStreamShard(2, GROUP, "label", first.sinceLsn()));
         holdAll(B, C);
 
         assertThat(sent(TableDefined.class).getLast().stream())

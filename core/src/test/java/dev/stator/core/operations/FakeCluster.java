@@ -359,7 +359,7 @@ final class FakeCluster {
         }
 
         @Override
-        public void readShard(
+        public void readStreamShard(
                 PartitionDescriptor partition,
                 PartitionRequest.ReadChanges request,
                 boolean exact,
@@ -525,9 +525,9 @@ final class FakeCluster {
                                 Optional<String> startAfter,
                                 int limit) ->
                         list(startAfter, limit);
-                case AdminRequest.DescribeShards _ when isOlder ->
+                case AdminRequest.DescribeStreamShards _ when isOlder ->
                         FeatureLevel.answerOfOlder(request);
-                case AdminRequest.DescribeShards(String account, var stream, var choice) -> {
+                case AdminRequest.DescribeStreamShards(String account, var stream, var choice) -> {
                     AdminResponse whole = streams.describe(stream);
                     yield whole instanceof AdminResponse.Stream(var found)
                             ? streams.numbered(found.narrowedTo(choice))

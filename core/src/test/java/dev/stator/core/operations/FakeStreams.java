@@ -74,7 +74,7 @@ final class FakeStreams {
         StreamDescriptor stream = lastOf(tableName);
         for (int i = 0; i < stream.bounds().size(); i++) {
             partition(stream, i)
-                    .endShard(
+                    .endStreamShard(
                             new StreamBounds(
                                     stream.stream().label(),
                                     stream.bounds().get(i).last().sinceLsn(),

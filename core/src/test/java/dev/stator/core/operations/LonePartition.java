@@ -89,8 +89,8 @@ final class LonePartition implements PartitionHost {
     }
 
     /** Ends a shard, if it is the last one. */
-    void endShard(StreamBounds shard) {
-        partition.endShard(shard, lastLsn + 1, () -> {});
+    void endStreamShard(StreamBounds shard) {
+        partition.endStreamShard(shard, lastLsn + 1, () -> {});
         runAll();
     }
 

@@ -281,7 +281,7 @@ final class HistoryChecker {
                     PartitionResponse.Finished _,
                     PartitionResponse.ChangesRead _,
                     PartitionResponse.KeptChanges _,
-                    PartitionResponse.ShardEnded _,
+                    PartitionResponse.StreamShardEnded _,
                     PartitionResponse.GotVersion _,
                     PartitionResponse.Untimely _,
                     PartitionResponse.NotHere _ ->

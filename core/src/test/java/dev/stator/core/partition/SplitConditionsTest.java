@@ -118,7 +118,7 @@ class SplitConditionsTest {
     @Test
     void aShardThatAutoAdminDoesNotKnowIsNotSplit() {
         StreamBounds known = beginStream();
-        parent.partition.endShard(known, parent.log.size() + 1, () -> {});
+        parent.partition.endStreamShard(known, parent.log.size() + 1, () -> {});
         parent.applyAll();
 
         assertDeclined(CHILD, "its stream has changed");

@@ -27,7 +27,7 @@ import dev.stator.core.wire.PartitionRequest.Prepare;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
-import dev.stator.core.wire.PartitionResponse.ShardEnded;
+import dev.stator.core.wire.PartitionResponse.StreamShardEnded;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
@@ -213,13 +213,13 @@ class StreamTest {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
         leader.call(put("a", 1));
-        assertThat(table.endShard(first)).isTrue();
+        assertThat(table.endStreamShard(first)).isTrue();
         StreamBounds second = table.shard().orElseThrow();
         leader.call(put("a", 2));
 
         long end = second.sinceLsn();
-        assertThat(leader.call(readingAfter(first.sinceLsn()))).isEqualTo(new ShardEnded());
-        assertThat(leader.call(readingAfter(end - 1))).isEqualTo(new ShardEnded());
+        assertThat(leader.call(readingAfter(first.sinceLsn()))).isEqualTo(new StreamShardEnded());
+        assertThat(leader.call(readingAfter(end - 1))).isEqualTo(new StreamShardEnded());
         assertThat(table.changes(first.sinceLsn(), end))
                 .extracting(ItemChange::after)
                 .containsExactly(some("a", 1));
@@ -233,15 +233,15 @@ class StreamTest {
     void aShardEndsOnce() {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
-        table.endShard(first);
+        table.endStreamShard(first);
         StreamBounds second = table.shard().orElseThrow();
-        assertThat(table.endShard(first)).isTrue();
+        assertThat(table.endStreamShard(first)).isTrue();
         assertThat(table.shard()).contains(second);
 
         table.define(DISABLED, null);
         StreamBounds last = table.shard().orElseThrow();
         assertThat(last.sinceLsn()).isEqualTo(second.sinceLsn());
-        assertThat(table.endShard(second)).isTrue();
+        assertThat(table.endStreamShard(second)).isTrue();
         assertThat(table.shard()).contains(last);
     }
 
@@ -250,19 +250,19 @@ class StreamTest {
     void aShardGoesOnUntilItsEndIsCommitted() {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
-        table.endShard(first);
+        table.endStreamShard(first);
         StreamBounds second = table.shard().orElseThrow();
         leader.call(put("a", 1));
-        leader.partition.endShard(second, leader.log.size() + 1, () -> {});
+        leader.partition.endStreamShard(second, leader.log.size() + 1, () -> {});
 
         assertThat(leader.answer(leader.send(readingAfter(second.sinceLsn()))))
                 .isInstanceOfSatisfying(
                         ChangesRead.class, page -> assertThat(page.changes()).hasSize(1));
         assertThat(leader.answer(leader.send(readingAfter(first.sinceLsn()))))
-                .isEqualTo(new ShardEnded());
+                .isEqualTo(new StreamShardEnded());
         leader.applyAll();
         assertThat(leader.answer(leader.send(readingAfter(second.sinceLsn()))))
-                .isEqualTo(new ShardEnded());
+                .isEqualTo(new StreamShardEnded());
     }
 
     private static ReadChanges readingAfter(long lsn) {
@@ -273,14 +273,14 @@ class StreamTest {
     void aNewLeaderKnowsWhereTheShardBegan() {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
-        table.endShard(first);
+        table.endStreamShard(first);
         StreamBounds second = table.shard().orElseThrow();
         leader.partition.stopLeading();
         leader.lead();
         leader.host.completeScans();
 
         assertThat(table.shard()).contains(second);
-        assertThat(leader.call(readingAfter(first.sinceLsn()))).isEqualTo(new ShardEnded());
+        assertThat(leader.call(readingAfter(first.sinceLsn()))).isEqualTo(new StreamShardEnded());
     }
 
     /** It has never been told of it, but by its store. */
@@ -393,7 +393,7 @@ class StreamTest {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
         leader.call(put("a", 1));
-        table.endShard(first);
+        table.endStreamShard(first);
         leader.partition.stopLeading();
 
         ReadChanges ofNode = readingAfter(first.sinceLsn()).ofNode(StreamBounds.UNTOLD);
@@ -489,8 +489,8 @@ class StreamTest {
         TableCatalog known = leader.partition.tableCatalog().orElseThrow();
         List<String> told = new ArrayList<>();
 
-        leader.partition.endShard(first, leader.log.size() + 1, () -> told.add("ended"));
-        leader.partition.endShard(first, leader.log.size() + 1, () -> told.add("again"));
+        leader.partition.endStreamShard(first, leader.log.size() + 1, () -> told.add("ended"));
+        leader.partition.endStreamShard(first, leader.log.size() + 1, () -> told.add("again"));
         leader.partition.defineTable(1, known.definition(), () -> told.add("defined"));
 
         assertThat(told).isEmpty();

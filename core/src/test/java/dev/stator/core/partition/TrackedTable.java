@@ -64,9 +64,9 @@ final class TrackedTable {
      *
      * @return whether the partition has told of another one, once everything has happened
      */
-    boolean endShard(StreamBounds shard) {
+    boolean endStreamShard(StreamBounds shard) {
         boolean[] known = {false};
-        leader.partition.endShard(shard, leader.log.size() + 1, () -> known[0] = true);
+        leader.partition.endStreamShard(shard, leader.log.size() + 1, () -> known[0] = true);
         leader.applyAll();
         return known[0];
     }

@@ -16,7 +16,7 @@ import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
 import dev.stator.core.wire.PartitionResponse.NotHere;
 import dev.stator.core.wire.PartitionResponse.NotLeader;
-import dev.stator.core.wire.PartitionResponse.ShardEnded;
+import dev.stator.core.wire.PartitionResponse.StreamShardEnded;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PartitionDescriptor;
@@ -95,7 +95,7 @@ class ShardReadTest {
         ReadChanges request = new ReadChanges(SEEN, untilLsn, new PageBounds(100, 1_000), false);
         Consumer<OperationContext> operation =
                 context ->
-                        context.readShard(
+                        context.readStreamShard(
                                 partition,
                                 request,
                                 exact,
@@ -105,7 +105,7 @@ class ShardReadTest {
                                             pages.add(page);
                                             context.answer(LittleCluster.DONE);
                                         }
-                                        case Outcome.Served(ShardEnded _) -> {
+                                        case Outcome.Served(StreamShardEnded _) -> {
                                             hasEnded = true;
                                             context.answer(LittleCluster.DONE);
                                         }
@@ -246,7 +246,7 @@ class ShardReadTest {
     void theLeaderSaysThatTheShardHasEnded() {
         cluster.replica =
                 (node, _) ->
-                        node.equals(NODE_B) ? new ShardEnded() : new NotLeader(Optional.of(NODE_B));
+                        node.equals(NODE_B) ? new StreamShardEnded() : new NotLeader(Optional.of(NODE_B));
         read(StreamBounds.OPEN, true);
         assertThat(hasEnded).isTrue();
         assertThat(pages).isEmpty();

@@ -21,11 +21,11 @@ class FeatureLevelTest {
                             + " LogLost Readmission ChangesRead AdminResponse.Stream StreamNames",
                     "ChangeMembers TellRemoved JoinGroup Removed Left ListNodes DrainNode"
                             + " AdminResponse.Nodes",
-                    "EndShard ShardEnded PushNodes ProgressTold Unfilled LogStart FindKeptChanges"
+                    "EndStreamShard StreamShardEnded PushNodes ProgressTold Unfilled LogStart FindKeptChanges"
                             + " AddNode RemoveNode ListGroups ListEvents KeptChanges NodeAdded"
                             + " AdminResponse.Groups AdminResponse.Events",
                     "HandedOver SnapshotOffer SnapshotWanted Span AskUsage UsageTold ReplaceNode",
-                    "SenderBusy SnapshotRefused PushPieces DescribeShards FindGroup GroupFound"
+                    "SenderBusy SnapshotRefused PushPieces DescribeStreamShards FindGroup GroupFound"
                             + " CompareRoutes RoutesCompared FindingsTold SplitPartition"
                             + " SplitDecided HostChild ListPartitions Moved"
                             + " AdminResponse.Partitions",

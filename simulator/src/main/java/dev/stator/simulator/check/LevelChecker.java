@@ -79,7 +79,7 @@ public final class LevelChecker implements ShardWatch {
                     MetadataMessage.UsageTold _ ->
                     5;
             case SnapshotMessage.SnapshotChunk chunk when chunk.span().isPresent() -> 5;
-            case IndexMessage.EndShard _ -> 4;
+            case IndexMessage.EndStreamShard _ -> 4;
             case Message.Replication(var _, GroupMessage.LogStart _) -> 4;
             case MembershipMessage _ -> 3;
             default -> 1;
@@ -100,12 +100,12 @@ public final class LevelChecker implements ShardWatch {
                     MetadataMessage.RoutesCompared _,
                     SnapshotMessage.SnapshotRefused _ ->
                     6;
-            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.DescribeShards _) -> 6;
+            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.DescribeStreamShards _) -> 6;
             case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.ReplaceNode _) -> 5;
             case Message.Replication(var _, GroupMessage.HandedOver _) -> 5;
             case MetadataMessage.PushNodes _, MetadataMessage.ProgressTold _ -> 4;
             case Message.Replication(var _, GroupMessage.Unfilled _) -> 4;
-            case Message.PartitionAnswer(var _, PartitionResponse.ShardEnded _) -> 4;
+            case Message.PartitionAnswer(var _, PartitionResponse.StreamShardEnded _) -> 4;
             case Message.Replication(var _, GroupMessage.Removed _) -> 3;
             case Message.Replication(var _, GroupMessage.Left _) -> 3;
             case Message.PartitionCall(var _, var _, PartitionRequest.ReadChanges _, var _) -> 2;

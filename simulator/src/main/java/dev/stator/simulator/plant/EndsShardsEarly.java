@@ -19,7 +19,7 @@ final class EndsShardsEarly implements ShardPlant {
 
     @Override
     public Optional<Envelope> arriving(Envelope envelope) {
-        if (envelope.message() instanceof IndexMessage.EndShard end) {
+        if (envelope.message() instanceof IndexMessage.EndStreamShard end) {
             asked.add(end.callId());
         }
         return Optional.of(envelope);

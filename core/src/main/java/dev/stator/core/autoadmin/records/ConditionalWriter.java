@@ -129,7 +129,7 @@ final class ConditionalWriter {
                         PartitionResponse.Untimely _,
                         PartitionResponse.ChangesRead _,
                         PartitionResponse.KeptChanges _,
-                        PartitionResponse.ShardEnded _,
+                        PartitionResponse.StreamShardEnded _,
                         PartitionResponse.Moved _,
                         PartitionResponse.Got _,
                         PartitionResponse.GotVersion _,

@@ -99,7 +99,7 @@ public record StreamRecord(
     }
 
     /** Returns the open stream shard of the partition at this index, if it has one. */
-    public Optional<StreamBounds> openShard(int partition) {
+    public Optional<StreamBounds> openStreamShard(int partition) {
         return bounds.isEmpty() || !bounds.get(partition).isOpen()
                 ? Optional.empty()
                 : Optional.of(

@@ -177,7 +177,7 @@ public final class SplitCoordinator {
                                         version,
                                         record.definition(),
                                         record.streams().stream()
-                                                .flatMap(stream -> stream.openShard(place).stream())
+                                                .flatMap(stream -> stream.openStreamShard(place).stream())
                                                 .findAny()));
         context.routes()
                 .find(split.parent())

@@ -24,7 +24,7 @@ public final class StreamAdmin {
         reader.describe(request, reply);
     }
 
-    public void describe(AdminRequest.DescribeShards request, Consumer<AdminResponse> reply) {
+    public void describe(AdminRequest.DescribeStreamShards request, Consumer<AdminResponse> reply) {
         reader.describe(request, reply);
     }
 

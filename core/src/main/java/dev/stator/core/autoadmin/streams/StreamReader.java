@@ -57,7 +57,7 @@ final class StreamReader {
                                 find(request.accountId(), request.stream()).described()));
     }
 
-    void describe(AdminRequest.DescribeShards request, Consumer<AdminResponse> reply) {
+    void describe(AdminRequest.DescribeStreamShards request, Consumer<AdminResponse> reply) {
         ask(
                 reply,
                 () -> {

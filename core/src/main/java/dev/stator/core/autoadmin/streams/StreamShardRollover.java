@@ -5,7 +5,7 @@ import dev.stator.core.autoadmin.records.StreamRecord;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.IndexMessage.EndShard;
+import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamShardLine;
@@ -124,7 +124,7 @@ final class StreamShardRollover {
                 .ifPresent(route ->
                         context.send(
                                 Address.storage(route.leader()),
-                                new EndShard(
+                                new EndStreamShard(
                                         context.newCallId(),
                                         group,
                                         ending.shard.label(),

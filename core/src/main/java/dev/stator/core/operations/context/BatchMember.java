@@ -108,12 +108,12 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
-    public void readShard(
+    public void readStreamShard(
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
             boolean exact,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
-        batch.readShard(partition, request, exact, outcome -> step(() -> then.accept(outcome)));
+        batch.readStreamShard(partition, request, exact, outcome -> step(() -> then.accept(outcome)));
     }
 
     @Override

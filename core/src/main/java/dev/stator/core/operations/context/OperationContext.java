@@ -85,7 +85,7 @@ public interface OperationContext {
      * @param partition as it is, or as it was when the stream ended
      * @param exact whether the page may lack no change that a node may have which does not answer
      */
-    void readShard(
+    void readStreamShard(
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
             boolean exact,

@@ -10,7 +10,7 @@ import dev.stator.core.wire.ItemChange;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
-import dev.stator.core.wire.PartitionResponse.ShardEnded;
+import dev.stator.core.wire.PartitionResponse.StreamShardEnded;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamShardChoice;
@@ -127,7 +127,7 @@ public final class GetRecordsOperation {
             context.answer(new GetRecordsResponse(List.of(), Optional.empty()));
             return;
         }
-        context.readShard(
+        context.readStreamShard(
                 source.partition(),
                 new ReadChanges(
                         place.afterLsn(),
@@ -138,7 +138,7 @@ public final class GetRecordsOperation {
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(ChangesRead page) -> answer(page, source);
-                        case Outcome.Served(ShardEnded _) -> {
+                        case Outcome.Served(StreamShardEnded _) -> {
                             hasEnded = true;
                             askControlPlane();
                         }

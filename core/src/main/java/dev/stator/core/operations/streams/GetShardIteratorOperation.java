@@ -9,7 +9,7 @@ import dev.stator.core.operations.context.Refusal;
 import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionRequest.ReadChanges;
 import dev.stator.core.wire.PartitionResponse.ChangesRead;
-import dev.stator.core.wire.PartitionResponse.ShardEnded;
+import dev.stator.core.wire.PartitionResponse.StreamShardEnded;
 import dev.stator.core.wire.PartitionResponse.ToReadChanges;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.core.wire.StreamName;
@@ -155,7 +155,7 @@ public final class GetShardIteratorOperation {
                                         && page.readToLsn() <= after
                                         && lsn > shard.firstLsn() ->
                                 checkReached(target, lsn, accept);
-                        case ChangesRead _, ShardEnded _ -> accept.run();
+                        case ChangesRead _, StreamShardEnded _ -> accept.run();
                     }
                 });
     }
@@ -189,14 +189,14 @@ public final class GetShardIteratorOperation {
                 response -> {
                     switch (response) {
                         case ChangesRead page -> then.accept(endIn(target.shard(), page));
-                        case ShardEnded _ ->
+                        case StreamShardEnded _ ->
                                 throw new IllegalStateException("the end of a log has ended");
                     }
                 });
     }
 
     private void read(Target target, ReadChanges read, Consumer<ToReadChanges> then) {
-        context.readShard(
+        context.readStreamShard(
                 target.partition(),
                 read,
                 true,

@@ -44,7 +44,7 @@ final class StreamLookup {
             Consumer<Found> then) {
         Consumer<AdminResponse> answered = answered(context, notFound, then);
         context.callAdmin(
-                new AdminRequest.DescribeShards(context.accountId(), stream, choice),
+                new AdminRequest.DescribeStreamShards(context.accountId(), stream, choice),
                 response -> {
                     if (response.equals(FeatureLevel.WHOLE_STREAMS_ONLY)) {
                         context.callAdmin(

@@ -87,9 +87,9 @@ class StreamRecordTest {
         StreamRecord split =
                 STREAM.with(Map.of(LOWER, open(9)), TABLE, 200).split(0, LOWER, 15, 300);
 
-        assertThat(split.openShard(0)).contains(open(15));
-        assertThat(split.openShard(1)).contains(open(15));
-        assertThat(split.openShard(2)).contains(open(4));
+        assertThat(split.openStreamShard(0)).contains(open(15));
+        assertThat(split.openStreamShard(1)).contains(open(15));
+        assertThat(split.openStreamShard(2)).contains(open(4));
         assertThat(split.bounds().get(1).origin())
                 .contains(new StreamShardName(200, LOWER.value()));
         assertThat(StreamItems.decodeBounds(100, stored(split))).isEqualTo(split.bounds());

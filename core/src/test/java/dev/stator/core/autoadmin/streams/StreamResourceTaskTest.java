@@ -83,7 +83,7 @@ class StreamResourceTaskTest {
     }
 
     private AdminResponse shardsOf(StreamName stream) {
-        return world.ask(new AdminRequest.DescribeShards(ACCOUNT, stream, StreamShardChoice.NONE));
+        return world.ask(new AdminRequest.DescribeStreamShards(ACCOUNT, stream, StreamShardChoice.NONE));
     }
 
     private void changeLeader() {

@@ -15,7 +15,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.IndexMessage.EndShard;
+import dev.stator.core.wire.IndexMessage.EndStreamShard;
 import dev.stator.core.wire.StreamDescriptor;
 import dev.stator.core.wire.StreamName;
 import dev.stator.core.wire.StreamShard;
@@ -160,7 +160,7 @@ class StreamShardRolloverTest {
         begin();
         world.run(3 * SHARD_MILLIS);
         assertThat(described(world).bounds()).allMatch(line -> line.openings().size() == 1);
-        assertThat(world.transmitted).noneMatch(sent -> sent.message() instanceof EndShard);
+        assertThat(world.transmitted).noneMatch(sent -> sent.message() instanceof EndStreamShard);
 
         world.offeredLevel = FeatureLevel.NODES_JOIN;
         world.run(LATE_MILLIS);
@@ -182,7 +182,7 @@ class StreamShardRolloverTest {
     private Stream<GroupId> askedToEnd() {
         return world.transmitted.stream()
                 .flatMap(sent ->
-                        sent.message() instanceof EndShard end
+                        sent.message() instanceof EndStreamShard end
                                 ? Stream.of(end.group())
                                 : Stream.empty())
                 .distinct();
@@ -192,7 +192,7 @@ class StreamShardRolloverTest {
     @Test
     void aPartitionIsAskedNoMoreOnceItsStreamIsDisabled() {
         begin();
-        world.isLost = sent -> sent.message() instanceof EndShard;
+        world.isLost = sent -> sent.message() instanceof EndStreamShard;
         world.run(SHARD_MILLIS + LATE_MILLIS);
         assertThat(askedToEnd()).isNotEmpty();
         world.ask(new UpdateTable(ACCOUNT, TABLE, new TableChange.StreamSetting(Optional.empty())));
@@ -210,7 +210,7 @@ class StreamShardRolloverTest {
         while (world.host(NODE_A).held.size() <= StreamShardRollover.ASKED_MAX) {
             world.ask(creation("more" + world.store.tables().size()));
         }
-        world.isLost = sent -> sent.message() instanceof EndShard;
+        world.isLost = sent -> sent.message() instanceof EndStreamShard;
         world.run(SHARD_MILLIS + LATE_MILLIS);
         assertThat(askedToEnd()).hasSize(StreamShardRollover.ASKED_MAX);
 
