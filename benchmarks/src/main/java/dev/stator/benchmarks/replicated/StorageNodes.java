@@ -19,7 +19,7 @@ import dev.stator.replication.Timing;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.node.LocalTransport;
-import dev.stator.server.node.NodeFiles;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.NodePlan;

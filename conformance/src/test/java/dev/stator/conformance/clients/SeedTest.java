@@ -10,7 +10,7 @@ import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
-import dev.stator.server.node.ClusterLauncher;
+import dev.stator.server.process.ClusterLauncher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;

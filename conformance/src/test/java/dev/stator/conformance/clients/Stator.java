@@ -6,7 +6,7 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
-import dev.stator.server.node.ClusterLauncher;
+import dev.stator.server.process.ClusterLauncher;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.stator.server.cli;
 
-import dev.stator.server.node.ClusterLauncher;
+import dev.stator.server.process.ClusterLauncher;
 
 /** Where the process begins. */
 public final class Main {

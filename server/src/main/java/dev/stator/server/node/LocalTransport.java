@@ -11,21 +11,26 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Nodes of one process: the very objects are handed over to the receiver's queue. Messages to a
- * node that is not there are lost, of which routers and auto-admin are told.
- */
+     * Connects the nodes of one process by putting message objects into the receiver's queue. A message to a stopped node is lost, and routers and auto-admin are notified of that.
+     */
 public final class LocalTransport implements Transport {
     private final Map<NodeId, NodeRuntime> nodes = new ConcurrentHashMap<>();
     private volatile Optional<RouterSide> routers = Optional.empty();
 
-    /** The request routers of the process; called by any thread. */
+    /**
+     * The request routers of the process. Any thread may call them.
+     */
     public interface RouterSide {
         void deliver(Envelope envelope);
 
-        /** The message will certainly not arrive. */
+        /**
+     * Reports that a message will certainly not arrive.
+     */
         void undelivered(Envelope envelope);
 
-        /** What the node was asked and has not answered it will not answer. */
+        /**
+     * Reports that a node will not answer its outstanding requests.
+     */
         void disconnected(NodeId node);
     }
 
@@ -33,14 +38,16 @@ public final class LocalTransport implements Transport {
         nodes.put(node.nodeId(), node);
     }
 
-    /** The node has stopped: what it was asked will not be answered. */
+    /**
+     * Removes a stopped node, and tells the routers that it will not answer.
+     */
     public void remove(NodeId node) {
         nodes.remove(node);
         routers.ifPresent(asking -> asking.disconnected(node));
     }
 
     /**
-     * Where messages to routers go, whichever node they are counted to: they do not stop with it.
+     * Sets the receiver of all messages to routers. Routers keep running when the node in their address stops.
      */
     public void routeRoutersTo(RouterSide receiver) {
         routers = Optional.of(receiver);

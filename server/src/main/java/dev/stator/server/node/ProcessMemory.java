@@ -6,16 +6,18 @@ import dev.stator.server.memory.MemoryBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the memory budget for a start, and tells the operator what is wrong with it. */
-final class ProcessMemory {
+/**
+     * Determines the memory budget at a start, and reports an invalid or insufficient one.
+     */
+public final class ProcessMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessMemory.class);
 
     private ProcessMemory() {}
 
     /**
-     * @param hasStores false where the data is in the heap, and so nothing takes the rest
+     * @param hasStores false if the data is in the heap, so that no store uses the rest of the budget
      */
-    static MemoryBudget budget(int nodes, boolean hasStores) throws StartException {
+    public static MemoryBudget budget(int nodes, boolean hasStores) throws StartException {
         MemoryBudget budget;
         try {
             budget = MemoryBudget.ofProcess(nodes);

@@ -1,8 +1,8 @@
 package dev.stator.server.node;
 
 /**
- * Other nodes take no part with this one. It is an answer, not a mistake, and has no stack trace.
- */
+     * The reason why a node stops when its cluster refuses it. It is no bug, so it has no stack trace.
+     */
 final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ final class RefusedException extends Exception {
     }
 
     @Override
-    @SuppressWarnings("OverrideThrowableToString") // It is printed as the reason of the end.
+    @SuppressWarnings("OverrideThrowableToString") // It is printed as the reason for the stop.
     public String toString() {
         return String.valueOf(getMessage());
     }

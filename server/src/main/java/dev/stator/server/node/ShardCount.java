@@ -5,28 +5,35 @@ import dev.stator.replication.GroupId;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.formation.Genesis;
 
-/** How many shards each node has. {@code -Dstator.shards} overrides what is chosen here. */
-final class ShardCount {
+/**
+     * Chooses the number of shards of each node. {@code -Dstator.shards} overrides the choice.
+     */
+public final class ShardCount {
     private static final String PROPERTY = "stator.shards";
 
-    /** A thread for each of three nodes, and as many for HTTP, logs and stores. */
+    /**
+     * A shard needs one thread in each of three nodes, and as many for HTTP, logs and stores.
+     */
     private static final int PROCESSORS_OF_EMBEDDED_SHARD = 6;
 
-    /** Its thread, and three for HTTP, the connections between nodes, log and store. */
+    /**
+     * A shard needs its own thread, and three for HTTP, the connections between nodes, log and store.
+     */
     private static final int PROCESSORS_OF_SHARD = 4;
 
     private ShardCount() {}
 
-    /** Throws an IllegalArgumentException where the property is no number of shards. */
-    static void checkProperty() {
+    /**
+     * Throws an IllegalArgumentException if the property is not a valid number of shards.
+     */
+    public static void checkProperty() {
         orElse(1);
     }
 
     /**
-     * The most that a node wants a new cluster to have. One that holds the feature level back keeps
-     * the way to a version that has one; the shards of one without replicas are idle.
+     * Returns the largest number of shards that a node accepts for a new cluster. A node that holds the feature level back offers one, so that it can return to a version with one shard. A node without replicas accepts any number, because its shards are idle.
      */
-    static int offered(NodeConfig config, int processors) {
+    public static int offered(NodeConfig config, int processors) {
         if (config.featureLevel().orElse(FeatureLevel.HIGHEST) < FeatureLevel.SHARDS_CHOSEN) {
             return 1;
         }
@@ -36,12 +43,14 @@ final class ShardCount {
                         : GroupId.SHARDS_MAX);
     }
 
-    /** All nodes have to have the same number, whatever their machines. */
-    static int ofNode(Genesis genesis) {
+    /**
+     * Returns the cluster's number of shards, which all nodes share whatever their machines.
+     */
+    public static int ofNode(Genesis genesis) {
         return orElse(genesis.shards());
     }
 
-    static int ofEmbedded(int processors) {
+    public static int ofEmbedded(int processors) {
         return orElse(fitting(processors / PROCESSORS_OF_EMBEDDED_SHARD));
     }
 

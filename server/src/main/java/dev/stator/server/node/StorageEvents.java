@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Passes what a node's WAL and store have done to its shards, and tells both how full the disk is.
- */
+     * Passes the events of a node's WAL and store to its shards, and tells both how full the disk is.
+     */
 final class StorageEvents implements RecordLog.Listener, StoreLoop.Listener {
     private final List<ShardRunner> shards;
     private final Optional<FreeSpace> freeSpace;
 
     /**
-     * @param freeSpace none where the files are in memory
+     * @param freeSpace empty if the files are in memory
      */
     StorageEvents(List<ShardRunner> shards, Optional<FreeSpace> freeSpace) {
         this.shards = shards;

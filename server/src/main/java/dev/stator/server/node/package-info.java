@@ -1,7 +1,4 @@
-/**
- * The wiring of a node and of the embedded cluster: their files, formation, roles, listeners and
- * metrics, from the start to the stop.
- */
+/** Runs one node: wires its shards, storage, MemDS and auto-admin together, from the start to the stop. */
 @NullMarked
 package dev.stator.server.node;
 

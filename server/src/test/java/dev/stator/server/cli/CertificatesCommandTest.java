@@ -3,7 +3,7 @@ package dev.stator.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.config.CertificateDirectory;
-import dev.stator.server.node.ClusterLauncher;
+import dev.stator.server.process.ClusterLauncher;
 import dev.stator.server.tls.NodeCertificate;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

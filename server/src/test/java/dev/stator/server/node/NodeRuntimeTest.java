@@ -1,5 +1,7 @@
 package dev.stator.server.node;
 
+import dev.stator.server.directory.NodeFiles;
+import dev.stator.server.directory.DataDirectory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -68,13 +70,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node of three, the others silent. */
+/**
+     * Tests one node of three, while the other two are silent.
+     */
 class NodeRuntimeTest {
     private static final MemoryBudget MEMORY = new MemoryBudget(4L << 30, 2L << 30, 1);
     private static final Address ROUTER = new Address(new NodeId(0, 9), Address.Role.ROUTER, 0);
     private static final long WAIT_SECONDS_MAX = 30;
 
-    /** A little more than what a close waits for leaderships to be given up. */
+    /**
+     * This is a little longer than a close waits for the shards to resign.
+     */
     private static final long RESIGNATION_MILLIS_MAX = 2_500;
 
     private final BlockingQueue<Envelope> toRouter = new LinkedBlockingQueue<>();
@@ -139,7 +145,9 @@ class NodeRuntimeTest {
         assertThat(failures).isEmpty();
     }
 
-    /** What it would vote for were forgotten with its process. */
+    /**
+     * Such a node would forget its votes when its process ends.
+     */
     @Test
     void aNodeThatHostsNoReplicasTakesNone(@TempDir Path directory) throws IOException {
         NodeFiles files = NodeFiles.open(DataDirectory.lock(directory), false);
@@ -202,7 +210,9 @@ class NodeRuntimeTest {
                 .toList();
     }
 
-    /** Until all that the shard has written is durable. */
+    /**
+     * Waits until all that the shard has written is durable.
+     */
     private void awaitLog(long callId) throws InterruptedException {
         GroupId none = new GroupId(1_000);
         awaitAnswer(
@@ -244,7 +254,9 @@ class NodeRuntimeTest {
         node.deliver(new Envelope(ROUTER, to, message));
     }
 
-    /** Repeats what is lost while the node starts. */
+    /**
+     * Retries, because messages are lost while the node starts.
+     */
     private void awaitAnswer(Runnable question, Predicate<Message> answer)
             throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);

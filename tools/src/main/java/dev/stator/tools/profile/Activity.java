@@ -44,6 +44,12 @@ public enum Activity {
             "runtime",
             "dev.stator.server.runtime.",
             "dev.stator.server.node.",
+            "dev.stator.server.directory.",
+            "dev.stator.server.frontend.",
+            "dev.stator.server.monitoring.",
+            "dev.stator.server.join.",
+            "dev.stator.server.embedded.",
+            "dev.stator.server.process.",
             "dev.stator.core.agenda."),
     OTHER("other code");
 

@@ -1,0 +1,117 @@
+package dev.stator.server.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+     * Reloads files when their content changes. It compares content, not modification times, so it also notices files that are swapped by a symbolic link or restored with their old times. Invalid content changes nothing: it is reported once, and read again after its next change.
+     */
+public final class FileWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
+
+    /**
+     * The time between two checks.
+     */
+    private static final long PERIOD_MILLIS = 1_000;
+
+    /**
+     * Larger files are treated as unreadable. No valid watched file is that large.
+     */
+    private static final int FILE_BYTES_MAX = 8 << 20;
+
+    /**
+     * Loads the watched files.
+     */
+    public interface Reader {
+        /**
+     * Loads the current content of the files, or changes nothing.
+     *
+     * @throws ConfigException if they cannot be used
+     */
+        void read();
+    }
+
+    private final List<Path> files;
+    private final Reader reader;
+
+    /**
+     * The content at the last check. It starts empty, because the files may have changed before the watch began.
+     */
+    private List<byte[]> seen = List.of();
+
+    private final Thread thread;
+
+    /**
+     * @param files are loaded at the first check, and whenever one of them has changed
+     */
+    public FileWatch(List<Path> files, Reader reader) {
+        this.files = List.copyOf(files);
+        this.reader = reader;
+        this.thread = Thread.ofVirtual().name("file-watch").unstarted(this::run);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            while (!Thread.interrupted()) {
+                Thread.sleep(PERIOD_MILLIS);
+                look();
+            }
+        } catch (InterruptedException closed) {
+            LOG.debug("nobody watches {} any more", files);
+        }
+    }
+
+    /**
+     * Reloads the files if they have changed since the last check.
+     */
+    public synchronized void look() {
+        List<byte[]> now = contents();
+        if (isSame(now, seen)) {
+            return;
+        }
+        seen = now;
+        try {
+            reader.read();
+            LOG.info("read anew: {}", files);
+        } catch (ConfigException refused) {
+            LOG.error("{}; what was read before stays in use", refused.line());
+        }
+    }
+
+    private static boolean isSame(List<byte[]> now, List<byte[]> before) {
+        boolean same = now.size() == before.size();
+        for (int i = 0; same && i < now.size(); i++) {
+            same = Arrays.equals(now.get(i), before.get(i));
+        }
+        return same;
+    }
+
+    /**
+     * Returns the content of each file. An unreadable file yields an empty array.
+     */
+    private List<byte[]> contents() {
+        return files.stream().map(FileWatch::content).toList();
+    }
+
+    private static byte[] content(Path file) {
+        try {
+            return Files.size(file) <= FILE_BYTES_MAX ? Files.readAllBytes(file) : new byte[0];
+        } catch (IOException unreadable) {
+            return new byte[0];
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

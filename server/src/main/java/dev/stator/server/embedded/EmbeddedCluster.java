@@ -1,0 +1,258 @@
+package dev.stator.server.embedded;
+
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.frontend.Routers;
+import dev.stator.server.monitoring.StoreMetrics;
+import dev.stator.server.launch.StartFailures;
+import dev.stator.server.node.LocalTransport;
+import dev.stator.server.monitoring.HealthWatch;
+import dev.stator.server.node.ProcessMemory;
+import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.frontend.ClientListener;
+import dev.stator.server.node.ShardCount;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
+import dev.stator.server.config.Credential;
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.RunningServer;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.memory.MemoryBudget;
+import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.runtime.IndexProgress;
+import dev.stator.server.runtime.LoopHost;
+import dev.stator.server.runtime.LoopThread;
+import dev.stator.server.runtime.RouterCaches;
+import dev.stator.server.runtime.RouterClocks;
+import dev.stator.server.runtime.SharedClock;
+import dev.stator.server.seed.SeedException;
+import dev.stator.storage.store.RocksPartitionStore;
+import io.netty.channel.DefaultEventLoop;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+     * Three nodes in three zones, in one process, with one HTTP endpoint. If one node fails, the others keep running.
+     */
+public final class EmbeddedCluster implements RunningServer {
+    private static final long INDEX_POLL_MILLIS = 10;
+    private static final int INDEX_POLLS_MAX = 3_000;
+
+    private final MemoryBudget memory;
+    private final ZoneDirectories zones;
+    private final IndexProgress indexes = new IndexProgress();
+    private final LocalTransport transport = new LocalTransport();
+    private final SharedClock clock = new SharedClock();
+    private final DefaultEventLoop watchLoop = new DefaultEventLoop();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile Optional<String> stopReason = Optional.empty();
+    private final ClientListener http;
+    private final EmbeddedNodes nodes;
+    private final HealthWatch watch;
+    private final Optional<MetricsEndpoint> metrics;
+
+    public EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
+        this.memory =
+                ProcessMemory.budget(
+                        EmbeddedConfig.ZONES.size(),
+                        config.data() instanceof DataLocation.Directory);
+        this.zones = new ZoneDirectories(config.data());
+        Thread loader =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("load-native")
+                        .start(RocksPartitionStore::loadNativeLibrary);
+        try {
+            checkListeners(config);
+            Genesis genesis = zones.open();
+            List<ClusterNode> cluster = genesis.nodes();
+            Routers routers =
+                    new Routers(
+                            cluster.getFirst().node(),
+                            cluster,
+                            config.access(),
+                            true,
+                            transport,
+                            () -> RouterClocks.of(clock.get()));
+            transport.routeRoutersTo(routers);
+            EmbeddedHandler handler = new EmbeddedHandler(routers, config);
+            this.http =
+                    ClientListener.start(
+                            config.http(), config.access(), memory, handler, Optional.empty());
+            loader.join();
+            this.nodes = new EmbeddedNodes(zones, genesis, shared(routers), this::allStopped);
+            nodes.start();
+            this.watch = watch(cluster, routers);
+            this.metrics =
+                    config.metrics().isPresent()
+                            ? Optional.of(
+                                    ProcessMetrics.listen(
+                                            config.metrics().get(),
+                                            http,
+                                            watch,
+                                            List.copyOf(zones.lost().keySet()),
+                                            all -> StoreMetrics.addTo(all, nodes.all(), memory)))
+                            : Optional.empty();
+            routers.awaitReadiness();
+            watch.start();
+            seed(config, routers);
+            handler.seeded();
+        } catch (StartException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private HealthWatch watch(List<ClusterNode> cluster, Routers routers) {
+        NodeList all = new NodeList(0, cluster);
+        Hearing hearing =
+                new Hearing(
+                        () -> all,
+                        id ->
+                                nodes.all().stream()
+                                        .anyMatch(node ->
+                                                node.nodeId().equals(id) && node.isRunning()));
+        return new HealthWatch(
+                "this process",
+                nodes.all(),
+                hearing,
+                (request, then) -> routers.administer(watchLoop, request, then));
+    }
+
+    /**
+     * Checks the ports. If the same server runs already, the error names its directory, not its port.
+     */
+    private void checkListeners(EmbeddedConfig config) throws StartException {
+        try {
+            StartFailures.checkListeners(config.http(), config.access(), config.metrics());
+        } catch (StartException cannotListen) {
+            zones.refuseIfInUse();
+            throw cannotListen;
+        }
+    }
+
+    /**
+     * Loads the seed before any client is served. The next start completes an interrupted load.
+     */
+    private void seed(EmbeddedConfig config, Routers routers)
+            throws StartException, InterruptedException {
+        if (config.seed().isEmpty()) {
+            return;
+        }
+        Path notes =
+                config.data() instanceof DataLocation.Directory(Path path)
+                        ? path.resolve("seed")
+                        : null;
+        String account =
+                config.access().credentials().isEmpty()
+                        ? Credential.DEFAULT_ACCOUNT_ID
+                        : config.access().credentials().getFirst().accountId();
+        try {
+            routers.seed(config.seed().get(), notes, account);
+        } catch (IOException | SeedException e) {
+            throw new StartException(new StartFailure.Other("seed: " + StartFailures.describe(e)));
+        }
+        for (int polls = 0; !indexes.lacksNothing(); polls++) {
+            if (polls == INDEX_POLLS_MAX) {
+                config.seed().get().report().accept("the global indexes are still catching up");
+                return;
+            }
+            Thread.sleep(INDEX_POLL_MILLIS);
+        }
+    }
+
+    /**
+     * Returns what the nodes share. All routers are in this process, so they see a changed table as soon as a MemDS node confirms it.
+     */
+    private EmbeddedNodes.Shared shared(Routers routers) {
+        int shards = ShardCount.ofEmbedded(Runtime.getRuntime().availableProcessors());
+        return new EmbeddedNodes.Shared(
+                transport,
+                new RouterCaches(routers::tablesChanged, 0),
+                indexes,
+                nodeThreads(shards),
+                shards,
+                memory);
+    }
+
+    /**
+     * Returns the threads of the nodes. HTTP takes half of the processors. If that is a single thread, it runs the nodes too.
+     */
+    private List<? extends LoopHost> nodeThreads(int shards) {
+        List<LoopHost> ofHttp = http.threads();
+        List<? extends LoopHost> threads =
+                ofHttp.size() == 1 ? ofHttp : LoopThread.forNodesOfOneProcess(shards);
+        return threads.stream().map(thread -> thread.withClock(clock)).toList();
+    }
+
+    private void allStopped(String reason) {
+        stopReason = Optional.of(reason);
+        stopped.countDown();
+    }
+
+    /**
+     * Returns the current nodes. A restarted node replaces its predecessor.
+     */
+    List<NodeRuntime> nodes() {
+        return nodes.all();
+    }
+
+    @Override
+    public InetSocketAddress httpAddress() {
+        return http.address();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> metricsAddress() {
+        return metrics.map(MetricsEndpoint::address);
+    }
+
+    @Override
+    public List<String> warnings() {
+        return zones.warnings();
+    }
+
+    @Override
+    public Optional<String> awaitStop() throws InterruptedException {
+        stopped.await();
+        return stopReason;
+    }
+
+    @Override
+    @SuppressWarnings(
+            "NullAway") // A failed start calls this before all fields are set.
+    public synchronized void close() {
+        if (!closing.compareAndSet(false, true)) {
+            return;
+        }
+        if (watch != null) {
+            watch.close();
+        }
+        watchLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        if (metrics != null) {
+            metrics.ifPresent(MetricsEndpoint::close);
+        }
+        if (http != null) {
+            http.finish();
+        }
+        if (nodes != null) {
+            nodes.close();
+        } else {
+            zones.files().values().forEach(ZoneDirectories::closeQuietly);
+        }
+        if (http != null) {
+            http.close();
+        }
+        stopped.countDown();
+    }
+}

@@ -1,0 +1,254 @@
+package dev.stator.server.frontend;
+
+import dev.stator.server.node.LocalTransport;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.routing.Caller;
+import dev.stator.core.routing.Router;
+import dev.stator.core.routing.RouterPlace;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.model.error.ApiError;
+import dev.stator.replication.NodeId;
+import dev.stator.server.auth.CallerIdentity;
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.SeedConfig;
+import dev.stator.server.http.ApiCall;
+import dev.stator.server.http.ApiHandler;
+import dev.stator.server.runtime.RouterClocks;
+import dev.stator.server.runtime.RouterRunner;
+import dev.stator.server.seed.Seed;
+import dev.stator.server.seed.SeedException;
+import dev.stator.server.transport.Transport;
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The request routers of this process: one for each event loop of HTTP. */
+public final class Routers implements ApiHandler, LocalTransport.RouterSide {
+    private static final Logger LOG = LoggerFactory.getLogger(Routers.class);
+
+    /**
+     * The instance number of the router that probes whether the cluster is ready.
+     */
+    private static final int PROBE = -1;
+
+    private static final int SEED = -2;
+
+    /**
+     * The router for the control plane. Its messages cross the network, where an instance cannot be negative.
+     */
+    private static final int OPERATORS = Integer.MAX_VALUE;
+
+    private final NodeId node;
+    private volatile List<ClusterNode> cluster;
+    private final ClientAccess access;
+    private final boolean inOneProcess;
+    private final Transport transport;
+    private final Supplier<RouterClocks> clocks;
+
+    /**
+     * Counts the changes of tables that the MemDS nodes of this process have received.
+     */
+    private final AtomicLong tableChanges = new AtomicLong();
+
+    private final Map<Integer, RouterRunner> byInstance = new ConcurrentHashMap<>();
+
+    /**
+     * @param node the node whose zone the routers are in
+     * @param access supplies the cluster's region
+     * @param inOneProcess whether all nodes of the cluster are in this process
+     * @param clocks supplies the clocks of each router
+     */
+    public Routers(
+            NodeId node,
+            List<ClusterNode> cluster,
+            ClientAccess access,
+            boolean inOneProcess,
+            Transport transport,
+            Supplier<RouterClocks> clocks) {
+        this.node = node;
+        this.cluster = cluster;
+        this.access = access;
+        this.inOneProcess = inOneProcess;
+        this.transport = transport;
+        this.clocks = clocks;
+    }
+
+    /**
+     * Passes a new list of nodes to all routers. Any thread may call it.
+     */
+    public synchronized void know(List<ClusterNode> nodes) {
+        cluster = nodes;
+        byInstance.values().forEach(router -> router.know(nodes));
+    }
+
+    /**
+     * Sends a request to the control plane. Any thread may call it.
+     *
+     * @param loop runs the router, if this call has to create it
+     */
+    public void administer(EventLoop loop, AdminRequest request, Consumer<AdminResponse> then) {
+        router(OPERATORS, loop).administer(request, then);
+    }
+
+    /**
+     * Tells the routers that a MemDS node of this process has a changed table. Any thread may call it.
+     */
+    public void tablesChanged() {
+        tableChanges.incrementAndGet();
+    }
+
+    @Override
+    public void handle(ApiCall call) {
+        RouterRunner router = router(call.eventLoopIndex(), call.eventLoop());
+        router.run(
+                call.request(),
+                new Caller(call.caller().accountId(), access.regionFor(call.caller().region())),
+                call);
+    }
+
+    @Override
+    public boolean refuses(Operation operation, int eventLoopIndex) {
+        RouterRunner router = byInstance.get(eventLoopIndex);
+        return router != null && router.refuses(operation);
+    }
+
+    /** Tells whether the router of a call can ask a MemDS node. */
+    public void askMemDs(ApiCall call, Consumer<Boolean> then) {
+        router(call.eventLoopIndex(), call.eventLoop()).askMemDs(then);
+    }
+
+    private RouterRunner router(int instance, EventLoop loop) {
+        RouterRunner known = byInstance.get(instance);
+        return known != null ? known : create(instance, loop);
+    }
+
+    /**
+     * Creates a router. It is synchronized with {@link #know}, so that no router misses a list of nodes.
+     */
+    private synchronized RouterRunner create(int instance, EventLoop loop) {
+        RouterPlace place =
+                new RouterPlace(
+                        new Address(node, Address.Role.ROUTER, instance),
+                        cluster,
+                        access.regionName(),
+                        inOneProcess,
+                        tableChanges::get);
+        return byInstance.computeIfAbsent(
+                instance, _ -> new RouterRunner(place, transport, loop, clocks.get()));
+    }
+
+    /**
+     * Asks for a list of tables until there is one: then the system group has a leader and the
+     * control plane has read its tables. The router bounds each attempt.
+     */
+    public void awaitReadiness() throws InterruptedException {
+        DefaultEventLoop loop = new DefaultEventLoop();
+        try {
+            RouterRunner probe = router(PROBE, loop);
+            while (!ask(probe, loop)) {
+                LOG.warn(
+                        "still starting: the metadata of the cluster has no leader yet, for which two of"
+                                + " three nodes need their copies of it");
+            }
+        } finally {
+            byInstance.remove(PROBE);
+            loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static boolean ask(RouterRunner probe, EventLoop loop) throws InterruptedException {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        Router.Requester requester =
+                new Router.Requester() {
+                    @Override
+                    public void answer(ApiResponse response) {
+                        answered.complete(true);
+                    }
+
+                    @Override
+                    public void fail(ApiError error) {
+                        answered.complete(false);
+                    }
+                };
+        loop.execute(() ->
+                probe.run(
+                        new ListTablesRequest(Optional.empty(), 1),
+                        new Caller(CallerIdentity.ANY_ACCOUNT_ID, ClientAccess.DEFAULT_REGION),
+                        requester));
+        try {
+            return answered.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * Loads a seed directory into the cluster through a temporary router.
+     */
+    public void seed(SeedConfig seed, @Nullable Path notes, String accountId)
+            throws IOException, InterruptedException, SeedException {
+        DefaultEventLoop loop = new DefaultEventLoop();
+        try {
+            RouterRunner router = router(SEED, loop);
+            new Seed(
+                            seed,
+                            new LocalRouter(
+                                    router, loop, new Caller(accountId, access.regionName())),
+                            notes)
+                    .load();
+        } finally {
+            byInstance.remove(SEED);
+            loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /**
+     * Delivers a message to its router. Any thread may call it.
+     */
+    @Override
+    public void deliver(Envelope envelope) {
+        RouterRunner router = byInstance.get(envelope.to().instance());
+        if (router != null && envelope.message().isFor(Address.Role.ROUTER)) {
+            router.deliver(envelope);
+        }
+    }
+
+    /**
+     * Tells a router that its message will certainly not arrive. Any thread may call it.
+     */
+    @Override
+    public void undelivered(Envelope envelope) {
+        RouterRunner router = byInstance.get(envelope.from().instance());
+        if (envelope.from().role() == Address.Role.ROUTER && router != null) {
+            router.undelivered(envelope);
+        }
+    }
+
+    /**
+     * Tells all routers that the connection to a node was lost. Any thread may call it.
+     */
+    @Override
+    public void disconnected(NodeId lost) {
+        byInstance.values().forEach(router -> router.disconnected(lost));
+    }
+}

@@ -1,0 +1,228 @@
+package dev.stator.server.monitoring;
+
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.node.NodeStatus;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.replication.GroupId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+     * Finds out what the nodes of this process cannot see from their replicas: whether there is a quorum, and which replicas they lack. It reports to the log and the metrics, and adds outages to the cluster's events. It runs on a virtual thread of its own, which waits for each answer.
+     */
+public final class HealthWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
+    private static final long LOOK_EVERY_MILLIS = 2_000;
+
+    /**
+     * In a healthy cluster, only every fifth check asks the control plane.
+     */
+    private static final int CALM_LOOKS = 5;
+
+    /**
+     * This exceeds the deadline of a router, which answers every request unless it has stopped.
+     */
+    private static final long ANSWER_SECONDS_MAX = 15;
+
+    /**
+     * The bound of the events that wait for the control plane. Beyond it the oldest event is only in the log.
+     */
+    private static final int UNSENT_MAX = 64;
+
+    private static final AdminRequest PROBE = new AdminRequest.ListTables("", Optional.empty(), 1);
+    private static final AdminResponse NO_ANSWER =
+            new AdminResponse.Failed(
+                    new ApiError.ServiceUnavailable("The router has not answered"));
+
+    private final String name;
+    private final List<NodeRuntime> nodes;
+    private final Hearing hearing;
+    private final BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane;
+    private final ExpectedReplicas expected = new ExpectedReplicas();
+    private final QuorumLog ofControlPlane = new QuorumLog("the control plane", LOG::warn);
+    private final QuorumLog ofPartitions = new QuorumLog("all its partitions", LOG::warn);
+    private final Deque<String> unsent = new ArrayDeque<>();
+    private final Thread thread = Thread.ofVirtual().name("health-watch").unstarted(this::run);
+    private volatile boolean hasQuorum;
+
+    /**
+     * @param name the name of this process in messages, such as "node alpha"
+     * @param nodes a live view of the nodes of this process
+     */
+    public HealthWatch(
+            String name,
+            List<NodeRuntime> nodes,
+            Hearing hearing,
+            BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane) {
+        this.name = name;
+        this.nodes = nodes;
+        this.hearing = hearing;
+        this.controlPlane = controlPlane;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    List<NodeRuntime> nodes() {
+        return nodes;
+    }
+
+    Hearing hearing() {
+        return hearing;
+    }
+
+    ExpectedReplicas expected() {
+        return expected;
+    }
+
+    /**
+     * Returns whether the control plane has answered the last probe.
+     */
+    boolean hasQuorum() {
+        return hasQuorum;
+    }
+
+    private void run() {
+        try {
+            for (long looks = 0; !thread.isInterrupted(); looks++) {
+                look(looks % CALM_LOOKS == 0);
+                Thread.sleep(LOOK_EVERY_MILLIS);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look(boolean isDue) {
+        int unheard = hearing.names(false).size();
+        if (isDue || unheard > 0 || !hasQuorum) {
+            probe();
+        }
+        if (!hasQuorum) {
+            return;
+        }
+        checkPartitions(unheard);
+        if (!expected.isSettled()) {
+            updateExpected();
+        }
+        while (!unsent.isEmpty()
+                && !isUnavailable(ask(new AdminRequest.NoteEvent(unsent.getFirst())))) {
+            unsent.removeFirst();
+        }
+    }
+
+    private void probe() {
+        long askedNanos = System.nanoTime();
+        boolean answered = !isUnavailable(ask(PROBE));
+        if (thread.isInterrupted()) {
+            hasQuorum = false;
+            return;
+        }
+        hasQuorum = answered;
+        if (answered) {
+            ofControlPlane.held(System.nanoTime()).ifPresent(this::noteRecovery);
+        } else {
+            expected.doubt();
+            ofControlPlane.lost(
+                    "%s gets no answer from the control plane. %s".formatted(name, heard()),
+                    hearing.names(false),
+                    askedNanos);
+        }
+    }
+
+    private static boolean isUnavailable(AdminResponse response) {
+        return response instanceof AdminResponse.Failed(ApiError.ServiceUnavailable _);
+    }
+
+    /**
+     * Logs partitions without a quorum. It reads the replicas only if enough nodes are unheard for that.
+     */
+    private void checkPartitions(int unheard) {
+        long without =
+                unheard < 2
+                        ? 0
+                        : statuses()
+                                .flatMap(node -> node.replicas().stream())
+                                .filter(replica -> !hearing.hearsQuorumOf(replica))
+                                .map(ReplicaStatus::group)
+                                .distinct()
+                                .count();
+        if (without == 0) {
+            ofPartitions.held(System.nanoTime()).ifPresent(this::noteRecovery);
+        } else {
+            ofPartitions.lost(
+                    "%s hears too few members of %d of its partitions. %s"
+                            .formatted(name, without, heard()),
+                    hearing.names(false),
+                    System.nanoTime());
+        }
+    }
+
+    private String heard() {
+        List<String> unheard = hearing.names(false);
+        return "Nodes heard: %s. Not heard: %s"
+                .formatted(
+                        String.join(", ", hearing.names(true)),
+                        unheard.isEmpty() ? "none" : String.join(", ", unheard));
+    }
+
+    private void noteRecovery(String words) {
+        LOG.info("{} {}", name, words);
+        note(name + " " + words);
+    }
+
+    private void note(String event) {
+        if (unsent.size() == UNSENT_MAX) {
+            unsent.removeFirst();
+        }
+        unsent.add(event);
+    }
+
+    private void updateExpected() {
+        Map<String, Set<GroupId>> hosted = new HashMap<>();
+        statuses().forEach(node -> hosted.put(hearing.name(node.member().id()), node.groups()));
+        if (hosted.size() == nodes.stream().filter(NodeRuntime::isRunning).count()) {
+            expected.update(hosted, this::ask);
+        }
+    }
+
+    private Stream<NodeStatus> statuses() {
+        return nodes.stream().flatMap(node -> node.status().stream());
+    }
+
+    private AdminResponse ask(AdminRequest request) {
+        CompletableFuture<AdminResponse> answer = new CompletableFuture<>();
+        controlPlane.accept(request, answer::complete);
+        try {
+            return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+            return NO_ANSWER;
+        } catch (ExecutionException | TimeoutException e) {
+            return NO_ANSWER;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

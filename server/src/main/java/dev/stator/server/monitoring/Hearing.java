@@ -1,0 +1,51 @@
+package dev.stator.server.monitoring;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeList;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+     * Tells which nodes the cluster has, and which of them this process hears. It is thread-safe.
+     *
+     * @param hears is also true for the running nodes of this process
+     */
+public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
+    String name(NodeId node) {
+        return nodes.get().find(node).map(ClusterNode::name).orElse(node.toString());
+    }
+
+    /** Returns the names of the nodes that are heard, or of those that are not. */
+    List<String> names(boolean heard) {
+        return nodes.get().nodes().stream()
+                .filter(node -> hears.test(node.node()) == heard)
+                .map(ClusterNode::name)
+                .toList();
+    }
+
+    /**
+     * Returns whether more than half of the voters of a replica's group are heard.
+     */
+    boolean hearsQuorumOf(ReplicaStatus replica) {
+        List<Member> voters =
+                replica.configuration().members().stream().filter(Member::votes).toList();
+        return 2 * voters.stream().filter(voter -> hears.test(voter.node())).count()
+                > voters.size();
+    }
+
+    /**
+     * Returns whether a replica holds its group's lease, or follows a leader that can hold it.
+     */
+    boolean hasLeader(ReplicaStatus replica) {
+        if (replica.leads()) {
+            return replica.serves();
+        }
+        Ballot ballot = replica.leaderBallot();
+        return !ballot.equals(Ballot.NONE) && hears.test(ballot.owner()) && hearsQuorumOf(replica);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.stator.server.node;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.server.runtime.ControlRunner;
+import dev.stator.server.runtime.NodePlan;
+import dev.stator.server.runtime.ShardRunner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/** Asks the roles of a running node for their state. It blocks, so no event loop may call it. */
+final class StatusQuery {
+
+    private static final long STATUS_MILLIS_MAX = 500;
+
+    private final NodePlan plan;
+    private final List<ShardRunner> shards;
+    private final ControlRunner control;
+    private final NodeStorage storage;
+    private final boolean hasReplacedDisk;
+
+    StatusQuery(NodePlan plan, List<ShardRunner> shards, ControlRunner control, NodeStorage storage, boolean hasReplacedDisk) {
+        this.plan = plan;
+        this.shards = shards;
+        this.control = control;
+        this.storage = storage;
+        this.hasReplacedDisk = hasReplacedDisk;
+    }
+
+
+    /**
+     * Returns the status, or empty if a role does not answer in time.
+     *
+     * @param needsPartitions selects the tables that are returned with their partitions
+     */
+    Optional<NodeStatus> status(Predicate<TableDescriptor> needsPartitions) {
+        CompletableFuture<List<TableDescriptor>> tables = control.tables(needsPartitions);
+        CompletableFuture<Long> questions = control.questions();
+        List<CompletableFuture<List<ReplicaStatus>>> told =
+                shards.stream().map(ShardRunner::status).toList();
+        try {
+            List<ReplicaStatus> replicas = new ArrayList<>();
+            for (CompletableFuture<List<ReplicaStatus>> shard : told) {
+                replicas.addAll(shard.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS));
+            }
+            return Optional.of(
+                    new NodeStatus(
+                            plan.name(),
+                            replicas,
+                            tables.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
+                            questions.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
+                            storage.changes().status(),
+                            storage.backlog().sizeBytes(),
+                            shards.stream().mapToLong(ShardRunner::snapshotBytes).sum(),
+                            new NodeStatus.Membership(
+                                    plan.self(),
+                                    control.usage(),
+                                    control.changes(),
+                                    hasReplacedDisk)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } catch (ExecutionException | TimeoutException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the highest group id in the WAL, among the replicas, and in MemDS. */
+    OptionalLong lastGroup() {
+        Optional<NodeStatus> status = status(_ -> true);
+        if (status.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        LongStream own = status.get().replicas().stream().mapToLong(r -> r.group().value());
+        LongStream known =
+                status.get().tables().stream()
+                        .flatMap(table -> table.allPartitions().stream())
+                        .mapToLong(PartitionDescriptor::groupId);
+        return LongStream.concat(LongStream.of(storage.lastGroup()), LongStream.concat(own, known)).max();
+    }
+}

@@ -1,0 +1,40 @@
+package dev.stator.server.process;
+
+import dev.stator.server.embedded.EmbeddedCluster;
+import dev.stator.server.node.ShardCount;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.NodeConfig;
+import dev.stator.server.launch.RunningServer;
+import dev.stator.server.launch.ServerLauncher;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.runtime.SplitProperties;
+import dev.stator.server.runtime.StreamProperties;
+
+/** Starts clusters: all nodes in this process, or this process as one node. */
+public final class ClusterLauncher implements ServerLauncher {
+    @Override
+    public RunningServer start(EmbeddedConfig config) throws StartException, InterruptedException {
+        checkProperties();
+        return new EmbeddedCluster(config);
+    }
+
+    @Override
+    public RunningServer start(NodeConfig config) throws StartException, InterruptedException {
+        checkProperties();
+        return new NodeProcess(config, Runtime.getRuntime().availableProcessors());
+    }
+
+    /**
+     * Rejects invalid system properties before anything is opened.
+     */
+    private static void checkProperties() throws StartException {
+        try {
+            ShardCount.checkProperty();
+            SplitProperties.limits();
+            StreamProperties.periods();
+        } catch (IllegalArgumentException e) {
+            throw new StartException(new StartFailure.Other("-D" + e.getMessage()));
+        }
+    }
+}

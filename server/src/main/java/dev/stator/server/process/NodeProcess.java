@@ -1,0 +1,476 @@
+package dev.stator.server.process;
+
+import dev.stator.server.join.ClusterEntry;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.join.Newcomers;
+import dev.stator.server.directory.NodeFiles;
+import dev.stator.server.join.OwnEntry;
+import dev.stator.server.frontend.Routers;
+import dev.stator.server.monitoring.StoreMetrics;
+import dev.stator.server.join.ClusterJoin;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.launch.StartFailures;
+import dev.stator.server.monitoring.HealthWatch;
+import dev.stator.server.node.ProcessMemory;
+import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.join.KnownNodes;
+import dev.stator.server.frontend.ClientListener;
+import dev.stator.server.join.NodeAddresses;
+import dev.stator.server.node.ShardCount;
+import dev.stator.core.routing.RouterLimits;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminAnswer;
+import dev.stator.core.wire.AdminMessage.AdminCall;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.NodeList;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+import dev.stator.server.config.NodeConfig;
+import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.RunningServer;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.memory.MemoryBudget;
+import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.rpc.AnnouncedLevels;
+import dev.stator.server.rpc.HelloSender;
+import dev.stator.server.rpc.RpcMetrics;
+import dev.stator.server.rpc.RpcServer;
+import dev.stator.server.rpc.RpcTransport;
+import dev.stator.server.rpc.WallClocks;
+import dev.stator.server.runtime.ClusterNews;
+import dev.stator.server.runtime.MonotonicClock;
+import dev.stator.server.runtime.NodePlan;
+import dev.stator.server.runtime.RouterCaches;
+import dev.stator.server.runtime.RouterClocks;
+import dev.stator.server.transport.Transport;
+import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.store.RocksPartitionStore;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+     * Runs this process as one node of a cluster, as {@code stator node} does.
+     */
+final class NodeProcess implements RunningServer {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
+
+    private final NodeConfig config;
+    private final int processors;
+    private final MemoryBudget memory;
+    private final NodeSecurity security;
+    private final WallClocks clocks;
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile Optional<String> stopReason = Optional.empty();
+    private volatile Optional<NodeRuntime> node = Optional.empty();
+    private volatile Optional<RpcTransport> toOthers = Optional.empty();
+    private volatile Optional<Routers> routers = Optional.empty();
+    private final SilentNodes silentNodes =
+            new SilentNodes(lost -> routers.ifPresent(all -> all.disconnected(lost)));
+
+    /**
+     * The started parts, which are closed in reverse order.
+     */
+    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+
+    /**
+     * Holds the directory while its start can be undone: until another node may have heard of this run.
+     */
+    private Optional<DataDirectory> restorable = Optional.empty();
+
+    private final ClientListener http;
+    private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
+
+    NodeProcess(NodeConfig config, int processors) throws StartException, InterruptedException {
+        this(config, processors, new WallClocks());
+    }
+
+    NodeProcess(NodeConfig config, int processors, WallClocks clocks)
+            throws StartException, InterruptedException {
+        this.clocks = clocks;
+        this.processors = processors;
+        this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
+        this.config = config;
+        this.security = NodeSecurity.start(config);
+        parts.push(security);
+        try {
+            this.http = start();
+        } catch (IOException e) {
+            StartException failure = StartFailures.ofNodeDirectory(config.self().dataDir(), e);
+            restorable.ifPresent(directory -> directory.restore(false));
+            close();
+            throw failure;
+        } catch (StartException | InterruptedException | RuntimeException e) {
+            restorable.ifPresent(directory -> directory.restore(e instanceof StartException));
+            close();
+            throw e;
+        }
+    }
+
+    private ClientListener start() throws StartException, IOException, InterruptedException {
+        DataDirectory directory = lockDirectory();
+        NodeThreads threads = startThreads();
+        MultiThreadIoEventLoopGroup group = threads.rpc();
+        RpcServer rpc = listenForNodes(group);
+        parts.push(rpc);
+        StartFailures.checkListeners(config.self().http(), config.access(), config.metrics());
+        ClusterEntry entry =
+                new ClusterEntry(config, directory, rpc, new HelloSender(group, security.tls()));
+        NodeFiles files = entry.openFiles();
+        parts.push(files);
+        security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
+        return run(entry.enter(files, ShardCount.offered(config, processors)), files, rpc, threads);
+    }
+
+    private DataDirectory lockDirectory() throws IOException {
+        if (config.self().roles().hostReplicas()) {
+            RocksPartitionStore.loadNativeLibrary();
+        }
+        DataDirectory directory = DataDirectory.lock(config.self().dataDir());
+        parts.push(directory);
+        restorable = Optional.of(directory);
+        Optional<NodeIdentity> identity = directory.identity();
+        security.tls().ifPresent(tls -> identity.ifPresent(own -> tls.levelInForce(own.level())));
+        return directory;
+    }
+
+    /** Starts the roles of a node that belongs to a cluster. */
+    private ClientListener run(
+            ClusterEntry.Entered entered, NodeFiles files, RpcServer rpc, NodeThreads threads)
+            throws StartException, IOException {
+        MultiThreadIoEventLoopGroup group = threads.rpc();
+        Genesis genesis = entered.genesis();
+        int shards = ShardCount.ofNode(genesis);
+        NodeId self = files.nodeId();
+        KnownNodes nodes = KnownNodes.open(files.disk(), genesis);
+        nodes.checkPlaceOf(config, self);
+        NodeAddresses addresses = new NodeAddresses(config);
+        security.tls().ifPresent(tls -> tls.know(nodes::nameOf));
+        BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane =
+                (request, then) ->
+                        routers.ifPresent(all -> all.administer(group.next(), request, then));
+        Newcomers newcomers =
+                new Newcomers(config.name(), genesis, nodes, addresses, () -> node, controlPlane);
+        parts.push(entered.formation().answerLater(newcomers)::interrupt);
+        rpc.onInquiry(name -> newcomers.answerInquiry(name, rpc::activityOf));
+
+        AnnouncedLevels levels =
+                new AnnouncedLevels(offeredLevel(files), files.featureLevel(), this::raise);
+        RpcTransport transport =
+                new RpcTransport(
+                        new RpcTransport.Place(
+                                genesis.clusterId(), self, files.runs(), levels, shards),
+                        Map.of(), // No other node hears of this run before the files are open.
+                        io(group),
+                        envelope -> deliver(envelope, 0),
+                        new Losses());
+        parts.push(transport);
+        toOthers = Optional.of(transport);
+        Routers own =
+                new Routers(
+                        self,
+                        nodes.present().nodes(),
+                        config.access(),
+                        false,
+                        envelope ->
+                                sendOfRouter(
+                                        FeatureLevel.ofRouter(envelope, levels.inForce()),
+                                        transport),
+                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis));
+        routers = Optional.of(own);
+        News news = new News(levels, transport, nodes, clocks);
+        NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
+        restorable = Optional.empty();
+        parts.push(runtime);
+        parts.push(rpc::takeLast);
+        parts.push(runtime::handOver);
+        node = Optional.of(runtime);
+        runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
+        nodes.follow(present -> know(present, self, addresses));
+        rpc.hasShards(shards);
+        rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
+        runtime.start();
+        ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
+        parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
+        ClientListener server = listenForClients(own, runtime, threads);
+        tellMetrics(server, runtime, rpc, watch(runtime, nodes, controlPlane));
+        return server;
+    }
+
+    private ClientListener listenForClients(Routers own, NodeRuntime runtime, NodeThreads threads)
+            throws StartException {
+        RoleHandler handler = new RoleHandler(config.self(), own, runtime);
+        ClientListener server =
+                ClientListener.start(
+                        config.self().http(), config.access(), memory, handler, threads.http());
+        parts.push(server);
+        return server;
+    }
+
+    private NodeRuntime runtime(
+            Genesis genesis,
+            NodeFiles files,
+            Transport transport,
+            Routers own,
+            ClusterNews news,
+            NodeThreads threads)
+            throws IOException {
+        return new NodeRuntime(
+                new NodePlan(
+                                config.name(),
+                                files.nodeId(),
+                                genesis.nodes(),
+                                ShardCount.ofNode(genesis),
+                                Timing.DEFAULT,
+                                new RouterCaches(
+                                        own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
+                                memory)
+                        .with(news),
+                files,
+                transport,
+                threads.ofLoops(),
+                this::nodeFailed);
+    }
+
+    private HealthWatch watch(
+            NodeRuntime runtime,
+            KnownNodes nodes,
+            BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane) {
+        Hearing hearing =
+                new Hearing(
+                        nodes::present,
+                        other -> other.equals(runtime.nodeId()) || silentNodes.hears(other));
+        HealthWatch watch =
+                new HealthWatch(
+                        "node '%s'".formatted(config.name()),
+                        List.of(runtime),
+                        hearing,
+                        controlPlane);
+        parts.push(watch);
+        watch.start();
+        return watch;
+    }
+
+    private void tellMetrics(
+            ClientListener server, NodeRuntime runtime, RpcServer rpc, HealthWatch watch)
+            throws StartException {
+        if (config.metrics().isPresent()) {
+            MetricsEndpoint endpoint =
+                    ProcessMetrics.listen(
+                            config.metrics().get(),
+                            server,
+                            watch,
+                            List.of(),
+                            all -> {
+                                all.metricSnapshot(ProcessMetrics.roles(config.self()));
+                                StoreMetrics.addTo(all, List.of(runtime), memory);
+                                RpcMetrics.addTo(all, rpc, security.tls(), clocks);
+                            });
+            parts.push(endpoint);
+            metrics = Optional.of(endpoint);
+        }
+    }
+
+    /**
+     * Passes a new list of nodes to all parts, or stops the process if this node was removed.
+     */
+    private void know(NodeList nodes, NodeId self, NodeAddresses addresses) {
+        if (nodes.find(self).isEmpty()) {
+            stop("the node was taken out of the cluster");
+            return;
+        }
+        toOthers.ifPresent(transport -> transport.become(addresses.others(nodes, self)));
+        routers.ifPresent(all -> all.know(nodes.nodes()));
+        node.ifPresent(runtime -> runtime.know(nodes));
+    }
+
+    private NodeThreads startThreads() {
+        NodeThreads threads = new NodeThreads(config.name(), processors);
+        parts.push(threads);
+        threads.rpc()
+                .scheduleWithFixedDelay(
+                        silentNodes::tick,
+                        SilentNodes.TICK_MILLIS,
+                        SilentNodes.TICK_MILLIS,
+                        TimeUnit.MILLISECONDS);
+        return threads;
+    }
+
+    /**
+     * Returns the feature level to offer. The configuration may hold it back, but not below the directory's level.
+     */
+    private int offeredLevel(NodeFiles files) {
+        int held = config.featureLevel().orElse(FeatureLevel.HIGHEST);
+        return Math.max(held, files.featureLevel());
+    }
+
+    private record News(
+            AnnouncedLevels levels, RpcTransport transport, KnownNodes nodes, WallClocks clocks)
+            implements ClusterNews {
+        @Override
+        public boolean mayLead() {
+            return clocks.isRight();
+        }
+
+        @Override
+        public int offeredLevel() {
+            return transport.offeredLevel();
+        }
+
+        @Override
+        public void levelInForce(int level) {
+            levels.raise(level);
+        }
+
+        @Override
+        public void nodesKnown(NodeList present) {
+            nodes.take(present);
+        }
+    }
+
+    /**
+     * Adopts a higher feature level. The directory records it before anything of that level is written, and the other nodes hear of it before they get such a message. So a loop waits for the disk once for each level.
+     */
+    private void raise(int level) {
+        node.ifPresent(runtime -> runtime.raise(level));
+        toOthers.ifPresent(RpcTransport::tellLevels);
+        security.tls().ifPresent(tls -> tls.levelInForce(level));
+    }
+
+    private RpcTransport.Io io(MultiThreadIoEventLoopGroup group) {
+        return new RpcTransport.Io(group, security.tls(), clocks, memory.outgoingBytes());
+    }
+
+    private RpcServer listenForNodes(MultiThreadIoEventLoopGroup group) throws StartException {
+        try {
+            return new RpcServer(config.self().rpc().resolve(), io(group));
+        } catch (IOException e) {
+            throw StartFailures.ofListening(config.self().rpc(), e);
+        }
+    }
+
+    /**
+     * Handles a message from another node.
+     */
+    private void receive(Envelope envelope, int wireBytes) {
+        silentNodes.heard(envelope.from().node());
+        deliver(envelope, wireBytes);
+    }
+
+    /**
+     * Sends a router's message. If the receiver is silent, the router is told at once and can try another node.
+     */
+    private void sendOfRouter(Envelope envelope, Transport transport) {
+        if (silentNodes.isSilent(envelope.to().node())) {
+            routers.ifPresent(all -> all.undelivered(envelope));
+        } else {
+            transport.send(envelope);
+        }
+    }
+
+    private void deliver(Envelope envelope, int wireBytes) {
+        if (envelope.to().role() == Address.Role.ROUTER) {
+            routers.ifPresent(all -> all.deliver(envelope));
+        } else {
+            node.ifPresent(runtime -> runtime.deliver(envelope, wireBytes));
+        }
+    }
+
+    private final class Losses implements RpcTransport.Losses {
+        @Override
+        public void undelivered(Envelope envelope) {
+            routers.ifPresent(all -> all.undelivered(envelope));
+        }
+
+        /**
+     * Answers a request that an older node cannot read, on behalf of that node.
+     */
+        @Override
+        public void notUnderstood(Envelope envelope) {
+            if (envelope.message() instanceof AdminCall(long callId, var request)) {
+                deliver(
+                        new Envelope(
+                                envelope.to(),
+                                envelope.from(),
+                                new AdminAnswer(callId, FeatureLevel.answerOfOlder(request))),
+                        0);
+            } else {
+                undelivered(envelope);
+            }
+        }
+
+        @Override
+        public void disconnected(NodeId lost) {
+            routers.ifPresent(all -> all.disconnected(lost));
+        }
+
+        @Override
+        public void forgetful(String reason) {
+            node.ifPresent(runtime -> Thread.ofVirtual().start(() -> runtime.forgetful(reason)));
+        }
+
+        @Override
+        public void duplicate(String reason) {
+            stop(reason + ": delete the copy that is not needed");
+        }
+    }
+
+    private void nodeFailed(Throwable cause) {
+        stop("the node has stopped: " + cause);
+    }
+
+    private void stop(String reason) {
+        stopReason = Optional.of(reason);
+        stopped.countDown();
+    }
+
+    @Override
+    public InetSocketAddress httpAddress() {
+        return http.address();
+    }
+
+    @Override
+    public Optional<InetSocketAddress> metricsAddress() {
+        return metrics.map(MetricsEndpoint::address);
+    }
+
+    @Override
+    public Optional<String> awaitStop() throws InterruptedException {
+        stopped.await();
+        return stopReason;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!closing.compareAndSet(false, true)) {
+            return;
+        }
+        while (!parts.isEmpty()) {
+            try {
+                parts.pop().close();
+            } catch (
+                    Exception e) { // AutoCloseable declares Exception. The remaining parts are closed all the same.
+                LOG.warn("a part did not close in good order: {}", e.toString());
+            }
+        }
+        stopped.countDown();
+    }
+}

@@ -1,0 +1,72 @@
+package dev.stator.server.process;
+
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.frontend.Routers;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.ListTablesResponse;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.routing.Router;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.model.error.ApiError;
+import dev.stator.server.config.NodeEntry;
+import dev.stator.server.http.ApiCall;
+import dev.stator.server.http.ApiHandler;
+import java.util.List;
+import java.util.Optional;
+
+/**
+     * Handles a node's HTTP requests according to its roles. Only a router serves clients. Every node answers readiness probes, and is ready under these conditions:
+     *
+     * <pre>
+     * router          a quorum has the list of tables, and a MemDS node answers
+     * else memds      its MemDS knows which tables there are
+     * storage, log    a quorum has the list of tables
+     * </pre>
+     */
+record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements ApiHandler {
+    private static final ApiResponse READY = new ListTablesResponse(List.of(), Optional.empty());
+    private static final ApiError NOT_READY =
+            new ApiError.ServiceUnavailable("The node does not know which tables there are");
+
+    @Override
+    public boolean refuses(Operation operation, int eventLoopIndex) {
+        return routers.refuses(operation, eventLoopIndex);
+    }
+
+    @Override
+    public void handle(ApiCall call) {
+        boolean isRouter = self.roles().has(NodeRole.ROUTER);
+        if (!call.isProbe()) {
+            if (isRouter) {
+                routers.handle(call);
+            } else {
+                call.fail(
+                        new ApiError.ServiceUnavailable(
+                                "Node '%s' takes no requests: it has not the role router"
+                                        .formatted(self.name())));
+            }
+        } else if (isRouter) {
+            routers.askMemDs(
+                    call,
+                    knows -> {
+                        if (knows) { // This callback runs inside the router, which must not be re-entered.
+                            call.eventLoop().execute(() -> routers.handle(call));
+                        } else {
+                            call.fail(NOT_READY);
+                        }
+                    });
+        } else if (self.roles().has(NodeRole.MEMDS)) {
+            node.askMemDs(knows -> tell(call, knows));
+        } else {
+            routers.handle(call);
+        }
+    }
+
+    private static void tell(Router.Requester probe, boolean isReady) {
+        if (isReady) {
+            probe.answer(READY);
+        } else {
+            probe.fail(NOT_READY);
+        }
+    }
+}
