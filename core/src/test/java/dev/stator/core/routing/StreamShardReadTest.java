@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader has seen everything up to 10; the log goes to 20. */
-class ShardReadTest {
+class StreamShardReadTest {
     private static final long SEEN = 10;
     private static final long END = 20;
     private static final ChangesRead WHOLE = page(0, 11, 15, 20);

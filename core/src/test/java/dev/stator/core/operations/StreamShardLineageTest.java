@@ -26,7 +26,7 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Shards that end while their stream goes on, as clients read them. */
-class ShardLineageTest {
+class StreamShardLineageTest {
     private static final String TABLE = "streamed";
 
     private final FakeCluster cluster = new FakeCluster();
@@ -151,7 +151,7 @@ class ShardLineageTest {
 
         GetRecordsResponse last = page(next);
 
-        assertThat(last.records()).extracting(ShardLineageTest::keyOf).containsExactly("k2");
+        assertThat(last.records()).extracting(StreamShardLineageTest::keyOf).containsExactly("k2");
         assertThat(last.nextShardIterator()).isEmpty();
         assertThat(read(begun)).containsExactly("k1", "k2");
         assertThat(cluster.streams.descriptions).isEqualTo(described + 2);
@@ -187,7 +187,7 @@ class ShardLineageTest {
         assertThat(shards(arn)).hasSize(1);
         cluster.streams.noteShards(TABLE);
         GetRecordsResponse last = page(early.nextShardIterator().orElseThrow());
-        assertThat(last.records()).extracting(ShardLineageTest::keyOf).containsExactly("k1");
+        assertThat(last.records()).extracting(StreamShardLineageTest::keyOf).containsExactly("k1");
         assertThat(last.nextShardIterator()).isEmpty();
     }
 
