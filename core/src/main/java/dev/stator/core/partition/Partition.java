@@ -463,7 +463,8 @@ public final class Partition {
         }
         long streamShardLsn = rules.streamShardLsn(takenLsn);
         if (read.isOfEnd()) {
-            host.answer(caller, new PartitionResponse.ChangesRead(List.of(), takenLsn, streamShardLsn));
+            host.answer(
+                    caller, new PartitionResponse.ChangesRead(List.of(), takenLsn, streamShardLsn));
             return;
         }
         long after = read.afterLsn();

@@ -177,7 +177,9 @@ public final class Splitter {
         if (parts.rules().local().exist() && !key.isBetweenCollections()) {
             return Optional.of("the key may divide an item collection with local indexes");
         }
-        if (!parts.rules().openStreamShard().equals(order.table().flatMap(TableView::streamShard))) {
+        if (!parts.rules()
+                .openStreamShard()
+                .equals(order.table().flatMap(TableView::streamShard))) {
             return Optional.of("its stream has changed");
         }
         return parts.rules().catalog().stream()

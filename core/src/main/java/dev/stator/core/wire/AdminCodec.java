@@ -155,7 +155,8 @@ final class AdminCodec {
                 writer.writeString(accountId);
                 StreamFields.write(writer, stream);
             }
-            case AdminRequest.DescribeStreamShards describe -> writeDescribeStreamShards(writer, describe);
+            case AdminRequest.DescribeStreamShards describe ->
+                    writeDescribeStreamShards(writer, describe);
             case AdminRequest.ListStreams list -> {
                 writer.writeByte(LIST_STREAMS);
                 writer.writeString(list.accountId());

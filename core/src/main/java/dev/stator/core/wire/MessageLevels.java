@@ -127,7 +127,8 @@ final class MessageLevels {
                     PartitionResponse.Indeterminate _ ->
                     FIRST;
             case PartitionResponse.ChangesRead _ -> STREAMS;
-            case PartitionResponse.StreamShardEnded _, PartitionResponse.KeptChanges _ -> NODES_JOIN;
+            case PartitionResponse.StreamShardEnded _, PartitionResponse.KeptChanges _ ->
+                    NODES_JOIN;
             case PartitionResponse.Moved _ -> SPLITS;
             case PartitionResponse.Overloaded _ -> DEADLINES;
         };

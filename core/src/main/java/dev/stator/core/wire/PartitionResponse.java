@@ -182,8 +182,8 @@ public sealed interface PartitionResponse {
     }
 
     /**
-     * The stream shard in which the reader is has ended, and another one goes on from it. The control
-     * plane knows where.
+     * The stream shard in which the reader is has ended, and another one goes on from it. The
+     * control plane knows where.
      */
     record StreamShardEnded() implements ToReadChanges {}
 

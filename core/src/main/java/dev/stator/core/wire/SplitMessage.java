@@ -71,7 +71,8 @@ public sealed interface SplitMessage extends Message {
      * @param version of the table's record; zero where the partition is to keep what it knows
      * @param streamShard the partition's open stream shard, according to the table's record
      */
-    record TableView(long version, TableDefinition definition, Optional<StreamBounds> streamShard) {}
+    record TableView(
+            long version, TableDefinition definition, Optional<StreamBounds> streamShard) {}
 
     /**
      * The partition's log says what has become of a split.

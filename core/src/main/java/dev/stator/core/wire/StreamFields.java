@@ -68,7 +68,9 @@ public final class StreamFields {
             case OF_GROUP -> new StreamShardChoice.OfGroup(reader.readVarint());
             case FIRST ->
                     new StreamShardChoice.First(
-                            reader.readVarint32(), readStreamShard(reader), readStreamShard(reader));
+                            reader.readVarint32(),
+                            readStreamShard(reader),
+                            readStreamShard(reader));
             default -> throw Fields.unknown("choice of shards", kind);
         };
     }

@@ -100,7 +100,6 @@ class PartitionLeadershipTest extends PartitionFixture {
         assertThat(leader.call(putIf("a", 3, vIs(1)))).isInstanceOf(Written.class);
     }
 
-
     @Test
     void everyWaitingWriteIsAnsweredWhenLeadershipIsLost() {
         TestCaller committed = leader.send(put("a", 1));

@@ -173,7 +173,6 @@ class PartitionTest extends PartitionFixture {
         assertThat(leader.log).hasSize(entries);
     }
 
-
     @Test
     void aReadIsProjected() {
         leader.call(put("a", 1));

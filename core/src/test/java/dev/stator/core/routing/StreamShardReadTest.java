@@ -246,7 +246,9 @@ class StreamShardReadTest {
     void theLeaderSaysThatTheShardHasEnded() {
         cluster.replica =
                 (node, _) ->
-                        node.equals(NODE_B) ? new StreamShardEnded() : new NotLeader(Optional.of(NODE_B));
+                        node.equals(NODE_B)
+                                ? new StreamShardEnded()
+                                : new NotLeader(Optional.of(NODE_B));
         read(StreamBounds.OPEN, true);
         assertThat(hasEnded).isTrue();
         assertThat(pages).isEmpty();

@@ -9,30 +9,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * Reloads files when their content changes. It compares content, not modification times, so it also notices files that are swapped by a symbolic link or restored with their old times. Invalid content changes nothing: it is reported once, and read again after its next change.
-     */
+ * Reloads files when their content changes. It compares content, not modification times, so it also
+ * notices files that are swapped by a symbolic link or restored with their old times. Invalid
+ * content changes nothing: it is reported once, and read again after its next change.
+ */
 public final class FileWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
 
-    /**
-     * The time between two checks.
-     */
+    /** The time between two checks. */
     private static final long PERIOD_MILLIS = 1_000;
 
-    /**
-     * Larger files are treated as unreadable. No valid watched file is that large.
-     */
+    /** Larger files are treated as unreadable. No valid watched file is that large. */
     private static final int FILE_BYTES_MAX = 8 << 20;
 
-    /**
-     * Loads the watched files.
-     */
+    /** Loads the watched files. */
     public interface Reader {
         /**
-     * Loads the current content of the files, or changes nothing.
-     *
-     * @throws ConfigException if they cannot be used
-     */
+         * Loads the current content of the files, or changes nothing.
+         *
+         * @throws ConfigException if they cannot be used
+         */
         void read();
     }
 
@@ -40,7 +36,8 @@ public final class FileWatch implements AutoCloseable {
     private final Reader reader;
 
     /**
-     * The content at the last check. It starts empty, because the files may have changed before the watch began.
+     * The content at the last check. It starts empty, because the files may have changed before the
+     * watch began.
      */
     private List<byte[]> seen = List.of();
 
@@ -70,9 +67,7 @@ public final class FileWatch implements AutoCloseable {
         }
     }
 
-    /**
-     * Reloads the files if they have changed since the last check.
-     */
+    /** Reloads the files if they have changed since the last check. */
     public synchronized void look() {
         List<byte[]> now = contents();
         if (isSame(now, seen)) {
@@ -95,9 +90,7 @@ public final class FileWatch implements AutoCloseable {
         return same;
     }
 
-    /**
-     * Returns the content of each file. An unreadable file yields an empty array.
-     */
+    /** Returns the content of each file. An unreadable file yields an empty array. */
     private List<byte[]> contents() {
         return files.stream().map(FileWatch::content).toList();
     }

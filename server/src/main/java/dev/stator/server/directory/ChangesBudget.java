@@ -8,19 +8,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
-     * Computes how much disk space a node's change log may take.
-     */
+/** Computes how much disk space a node's change log may take. */
 final class ChangesBudget {
-    /**
-     * The change log gets a tenth of the space, because three nodes may share one disk.
-     */
+    /** The change log gets a tenth of the space, because three nodes may share one disk. */
     private static final int PART = 10;
 
     private ChangesBudget() {}
 
     /**
-     * Returns a tenth of the free space. The change log's own files count as free, so that the budget does not shrink with each start. The minimum is 1 GiB, or a tenth of a small disk.
+     * Returns a tenth of the free space. The change log's own files count as free, so that the
+     * budget does not shrink with each start. The minimum is 1 GiB, or a tenth of a small disk.
      *
      * @param takenBytes the present size of the change log
      */
@@ -29,9 +26,7 @@ final class ChangesBudget {
         return Math.max(least, (space.freeBytes() + takenBytes) / PART);
     }
 
-    /**
-     * Returns the total size of the files in a directory, or zero if the directory is missing.
-     */
+    /** Returns the total size of the files in a directory, or zero if the directory is missing. */
     static long takenBytes(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return 0;

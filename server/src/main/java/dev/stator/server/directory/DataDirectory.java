@@ -1,8 +1,8 @@
 package dev.stator.server.directory;
 
-import dev.stator.server.launch.StartFailures;
 import dev.stator.replication.Invariants;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * The locked data directory of a starting node. It reports what the directory holds before a run begins, and it undoes the writes of a refused start.
-     */
+ * The locked data directory of a starting node. It reports what the directory holds before a run
+ * begins, and it undoes the writes of a refused start.
+ */
 public final class DataDirectory implements AutoCloseable {
     /** The file that holds the {@link Genesis}, and so makes the node a member of a cluster. */
     public static final String GENESIS_FILE = "cluster";
@@ -30,16 +31,12 @@ public final class DataDirectory implements AutoCloseable {
 
     private final FileDisk disk;
 
-    /**
-     * The directory and those of its parents that this start has created, innermost first.
-     */
+    /** The directory and those of its parents that this start has created, innermost first. */
     private final List<Path> created;
 
     private boolean isIdentityNew;
 
-    /**
-     * The content of the run history's file before this run was added.
-     */
+    /** The content of the run history's file before this run was added. */
     private Optional<byte[]> earlierRuns = Optional.empty();
 
     private DataDirectory(FileDisk disk, List<Path> created) {
@@ -70,9 +67,7 @@ public final class DataDirectory implements AutoCloseable {
         return NodeIdentity.read(disk);
     }
 
-    /**
-     * Returns the genesis of the directory's cluster, or empty if it belongs to none.
-     */
+    /** Returns the genesis of the directory's cluster, or empty if it belongs to none. */
     public Optional<Genesis> genesis() throws IOException {
         return new DurableFile(disk, GENESIS_FILE).read().map(Genesis::decode);
     }
@@ -95,7 +90,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Deletes the identity and the runs of an {@linkplain #isUnused unused} directory. */
     public void deleteIdentity() throws IOException {
-        Invariants.check(isUnused(), "the identity of a used directory is to be deleted", path(), disk.list());
+        Invariants.check(
+                isUnused(),
+                "the identity of a used directory is to be deleted",
+                path(),
+                disk.list());
         // The runs are deleted first: a first start also passes through an identity without runs.
         for (String file : List.of(RunHistory.FILE_NAME, NodeIdentity.FILE_NAME)) {
             if (disk.list().contains(file)) {
@@ -105,9 +104,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * Saves the state that {@link #restore} needs. Call it right before a run is counted.
-     */
+    /** Saves the state that {@link #restore} needs. Call it right before a run is counted. */
     void noteStateBeforeRun() throws IOException {
         isIdentityNew = identity().isEmpty();
         earlierRuns =
@@ -117,7 +114,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Restores the directory to its state before the start, and releases it. Call it only if no other node has heard of the run: such a node would take the directory for an older copy.
+     * Restores the directory to its state before the start, and releases it. Call it only if no
+     * other node has heard of the run: such a node would take the directory for an older copy.
      *
      * @param isRefused whether it is certain that no cluster has accepted a new identity
      */

@@ -1,8 +1,8 @@
 package dev.stator.server.directory;
 
-import dev.stator.server.launch.StartFailures;
 import dev.stator.replication.NodeId;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.runtime.FreeSpace;
 import dev.stator.server.runtime.RecordLog;
@@ -42,10 +42,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
-     * The files of a node's locked data directory: its identity, its own runs, the known runs of other nodes, the WAL and the store. A directory with an identity but no WAL has lost the node's votes, and is refused. So is a directory of which other nodes know later runs. A missing or damaged store is refilled from the other nodes.
-     *
-     * <p>A node that hosts no replicas keeps only its identity and the runs. It writes no log, and its empty store is in memory. Files from an earlier role stay untouched.
-     */
+ * The files of a node's locked data directory: its identity, its own runs, the known runs of other
+ * nodes, the WAL and the store. A directory with an identity but no WAL has lost the node's votes,
+ * and is refused. So is a directory of which other nodes know later runs. A missing or damaged
+ * store is refilled from the other nodes.
+ *
+ * <p>A node that hosts no replicas keeps only its identity and the runs. It writes no log, and its
+ * empty store is in memory. Files from an earlier role stay untouched.
+ */
 public final class NodeFiles implements AutoCloseable {
     private static final String FORGETFUL_FILE = "forgetful";
     private static final String WAL_DIRECTORY = "wal";
@@ -54,9 +58,7 @@ public final class NodeFiles implements AutoCloseable {
     private static final String RESERVE_DIRECTORY = "reserve";
     private static final String BACKLOG_DIRECTORY = "backlog";
 
-    /**
-     * The budget of a change log that is kept in memory.
-     */
+    /** The budget of a change log that is kept in memory. */
     private static final long CHANGES_IN_MEMORY_BYTES = 64L << 20;
 
     private static final boolean LOSES_UNSYNCED =
@@ -66,7 +68,8 @@ public final class NodeFiles implements AutoCloseable {
     private final Optional<DataDirectory> locked;
 
     /**
-     * The directory for files that may be discarded. On a full disk their writes fail instead of waiting.
+     * The directory for files that may be discarded. On a full disk their writes fail instead of
+     * waiting.
      */
     private final Disk failingDisk;
 
@@ -100,9 +103,7 @@ public final class NodeFiles implements AutoCloseable {
         this.peerRuns = PeerRuns.open(disk);
     }
 
-    /**
-     * Opens a directory. An empty one gets a new identity.
-     */
+    /** Opens a directory. An empty one gets a new identity. */
     public static NodeFiles open(Path directory) throws IOException {
         DataDirectory locked = DataDirectory.lock(directory);
         try {
@@ -124,15 +125,14 @@ public final class NodeFiles implements AutoCloseable {
         return new NodeFiles(withLosses(locked.disk()), Optional.of(locked), hostReplicas);
     }
 
-    /**
-     * Undoes the writes of a start that was refused before any other node heard of it.
-     */
+    /** Undoes the writes of a start that was refused before any other node heard of it. */
     public void restore() {
         locked.ifPresent(directory -> directory.restore(true));
     }
 
     /**
-     * Wraps the disk for tests. With {@code -Dstator.unsynced=lost} the end of the process acts as a power failure. With {@code -Dstator.logSync=omitted} the log is not synced either.
+     * Wraps the disk for tests. With {@code -Dstator.unsynced=lost} the end of the process acts as
+     * a power failure. With {@code -Dstator.logSync=omitted} the log is not synced either.
      */
     private static Disk withLosses(Disk disk) throws IOException {
         if (!LOSES_UNSYNCED) {
@@ -145,9 +145,7 @@ public final class NodeFiles implements AutoCloseable {
                 new SecureRandom());
     }
 
-    /**
-     * Returns whether a directory is missing or holds nothing that could be lost.
-     */
+    /** Returns whether a directory is missing or holds nothing that could be lost. */
     public static boolean isVacant(Path directory) throws StartException {
         if (!Files.exists(directory)) {
             return true;
@@ -159,9 +157,7 @@ public final class NodeFiles implements AutoCloseable {
         }
     }
 
-    /**
-     * Creates the files of a new node in memory. They are lost when the process ends.
-     */
+    /** Creates the files of a new node in memory. They are lost when the process ends. */
     public static NodeFiles inMemory() throws IOException {
         return new NodeFiles(new MemoryDisk(), Optional.empty(), true);
     }
@@ -175,73 +171,60 @@ public final class NodeFiles implements AutoCloseable {
                 identity.id().getMostSignificantBits(), identity.id().getLeastSignificantBits());
     }
 
-    /**
-     * Returns whether log, store and change log are in memory, and so end with the process.
-     */
+    /** Returns whether log, store and change log are in memory, and so end with the process. */
     public boolean areInMemory() {
         return path.isEmpty() || !hostReplicas;
     }
 
-    /**
-     * Returns whether the node may host replicas. Otherwise it keeps no log, and must not vote.
-     */
+    /** Returns whether the node may host replicas. Otherwise it keeps no log, and must not vote. */
     public boolean hostReplicas() {
         return hostReplicas;
     }
 
-    /**
-     * Returns empty if the files are in memory.
-     */
+    /** Returns empty if the files are in memory. */
     public Optional<FreeSpace> freeSpace() {
         return freeSpace;
     }
 
-    /**
-     * Returns empty if the files are in memory.
-     */
-    public Optional<SpaceKeeper> spaceKeeper(PartitionStore store, RecordLog log, MemoryBudget memory) {
+    /** Returns empty if the files are in memory. */
+    public Optional<SpaceKeeper> spaceKeeper(
+            PartitionStore store, RecordLog log, MemoryBudget memory) {
         return freeSpace.map(
                 free -> new SpaceKeeper(free, room, store, log, memory.memtableBytes()));
     }
 
-    /**
-     * Returns the directory, for further small files such as the cluster's genesis.
-     */
+    /** Returns the directory, for further small files such as the cluster's genesis. */
     public Disk disk() {
         return disk;
     }
 
-    /**
-     * Returns the runs of this node, including the present one, which is already on disk.
-     */
+    /** Returns the runs of this node, including the present one, which is already on disk. */
     public RunHistory runs() {
         return runs;
     }
 
     /**
-     * Returns the highest group id whose log may be lost with a replaced disk, see {@link Replacement}.
+     * Returns the highest group id whose log may be lost with a replaced disk, see {@link
+     * Replacement}.
      */
     public OptionalLong lastGroupLost() throws IOException {
         return hostReplicas ? Replacement.lastGroupLost(disk) : OptionalLong.empty();
     }
 
-    /**
-     * Returns the known runs of other nodes.
-     */
+    /** Returns the known runs of other nodes. */
     public PeerRuns peerRuns() {
         return peerRuns;
     }
 
     /**
-     * Marks the directory as an older copy, because another node knows runs that it lacks. Every later start refuses it.
+     * Marks the directory as an older copy, because another node knows runs that it lacks. Every
+     * later start refuses it.
      */
     public void markForgetful(String reason) throws IOException {
         new DurableFile(disk, FORGETFUL_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
     }
 
-    /**
-     * Returns the object through which writers wait for space on a full disk.
-     */
+    /** Returns the object through which writers wait for space on a full disk. */
     public Room room() {
         return room;
     }
@@ -275,7 +258,8 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /**
-     * Opens the change log, or creates it. {@code -Dstator.changeLog.retentionSeconds} and {@code -Dstator.changeLog.budgetMiB} set its limits.
+     * Opens the change log, or creates it. {@code -Dstator.changeLog.retentionSeconds} and {@code
+     * -Dstator.changeLog.budgetMiB} set its limits.
      *
      * @param onLoss receives a description of each loss of changes
      */
@@ -291,7 +275,8 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /**
-     * Opens the backlog for lagging members. On a full disk it is discarded, so its writes never wait.
+     * Opens the backlog for lagging members. On a full disk it is discarded, so its writes never
+     * wait.
      */
     public Backlog openBacklog(ChangeLog changes, Consumer<String> onLoss) throws IOException {
         Disk directory =
@@ -309,28 +294,26 @@ public final class NodeFiles implements AutoCloseable {
                     ChangesBudget.takenBytes(path.get().resolve(CHANGES_DIRECTORY))
                             + ChangesBudget.takenBytes(path.get().resolve(BACKLOG_DIRECTORY)));
         } catch (IOException e) {
-            return ChangeLogOptions.BUDGET_BYTES_MIN; // Unknown free space must not prevent the start.
+            return ChangeLogOptions
+                    .BUDGET_BYTES_MIN; // Unknown free space must not prevent the start.
         }
     }
 
-    /**
-     * Records that WAL and store exist. After that, a missing one counts as lost.
-     */
+    /** Records that WAL and store exist. After that, a missing one counts as lost. */
     public synchronized void markInitialized() throws IOException {
         if (!identity.initialized() && hostReplicas) {
             identity = identity.markInitialized(disk);
         }
     }
 
-    /**
-     * Returns the feature level of the directory's files.
-     */
+    /** Returns the feature level of the directory's files. */
     public synchronized int featureLevel() {
         return identity.level();
     }
 
     /**
-     * Records a higher feature level, so that older versions refuse the directory. Call it before anything of that level is written.
+     * Records a higher feature level, so that older versions refuse the directory. Call it before
+     * anything of that level is written.
      */
     public synchronized void raise(int level) throws IOException {
         if (identity.level() < level) {

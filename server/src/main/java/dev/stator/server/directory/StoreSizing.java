@@ -5,20 +5,14 @@ import dev.stator.server.memory.MemoryBudget;
 import dev.stator.storage.store.RocksStoreOptions;
 import java.lang.management.ManagementFactory;
 
-/**
-     * Computes the share of memory, open files and processors for a node's store.
-     */
+/** Computes the share of memory, open files and processors for a node's store. */
 final class StoreSizing {
-    /**
-     * The assumed limit of open files on a system that does not report one.
-     */
+    /** The assumed limit of open files on a system that does not report one. */
     private static final long DESCRIPTORS_USUAL = 16_384;
 
     private static final int OPEN_FILES_MIN = 128;
 
-    /**
-     * An open file takes a few KiB outside the block cache. This ratio keeps their total small.
-     */
+    /** An open file takes a few KiB outside the block cache. This ratio keeps their total small. */
     private static final long CACHE_BYTES_OF_AN_OPEN_FILE = 64 << 10;
 
     private static final int COMPACTIONS_MAX = 16;

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
-     * A directory whose writes, on a full disk, first use up the reserve and then wait. So the node's log only pauses: nothing is promised or acknowledged meanwhile, while leases and reads go on.
-     *
-     * <p>A write that found no room is retried as a whole, with the same content at the same position. A sync is not retried, because the content of the device is unknown after a failed one.
-     */
+ * A directory whose writes, on a full disk, first use up the reserve and then wait. So the node's
+ * log only pauses: nothing is promised or acknowledged meanwhile, while leases and reads go on.
+ *
+ * <p>A write that found no room is retried as a whole, with the same content at the same position.
+ * A sync is not retried, because the content of the device is unknown after a failed one.
+ */
 final class WaitingDisk extends ForwardingDisk {
     private final Room room;
 
@@ -21,9 +23,7 @@ final class WaitingDisk extends ForwardingDisk {
         this.room = room;
     }
 
-    /**
-     * Wraps a file so that its writes wait for room.
-     */
+    /** Wraps a file so that its writes wait for room. */
     @Override
     protected DiskFile opened(DiskFile file) {
         return new WaitingFile(file);

@@ -1,27 +1,27 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.monitoring.Hearing;
-import dev.stator.server.frontend.Routers;
-import dev.stator.server.monitoring.StoreMetrics;
-import dev.stator.server.launch.StartFailures;
-import dev.stator.server.node.LocalTransport;
-import dev.stator.server.monitoring.HealthWatch;
-import dev.stator.server.node.ProcessMemory;
-import dev.stator.server.monitoring.ProcessMetrics;
-import dev.stator.server.frontend.ClientListener;
-import dev.stator.server.node.ShardCount;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.frontend.ClientListener;
+import dev.stator.server.frontend.Routers;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.monitoring.HealthWatch;
+import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.monitoring.StoreMetrics;
+import dev.stator.server.node.LocalTransport;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.node.ProcessMemory;
+import dev.stator.server.node.ShardCount;
 import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.LoopThread;
@@ -41,8 +41,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
-     * Three nodes in three zones, in one process, with one HTTP endpoint. If one node fails, the others keep running.
-     */
+ * Three nodes in three zones, in one process, with one HTTP endpoint. If one node fails, the others
+ * keep running.
+ */
 public final class EmbeddedCluster implements RunningServer {
     private static final long INDEX_POLL_MILLIS = 10;
     private static final int INDEX_POLLS_MAX = 3_000;
@@ -130,7 +131,8 @@ public final class EmbeddedCluster implements RunningServer {
     }
 
     /**
-     * Checks the ports. If the same server runs already, the error names its directory, not its port.
+     * Checks the ports. If the same server runs already, the error names its directory, not its
+     * port.
      */
     private void checkListeners(EmbeddedConfig config) throws StartException {
         try {
@@ -141,9 +143,7 @@ public final class EmbeddedCluster implements RunningServer {
         }
     }
 
-    /**
-     * Loads the seed before any client is served. The next start completes an interrupted load.
-     */
+    /** Loads the seed before any client is served. The next start completes an interrupted load. */
     private void seed(EmbeddedConfig config, Routers routers)
             throws StartException, InterruptedException {
         if (config.seed().isEmpty()) {
@@ -172,7 +172,8 @@ public final class EmbeddedCluster implements RunningServer {
     }
 
     /**
-     * Returns what the nodes share. All routers are in this process, so they see a changed table as soon as a MemDS node confirms it.
+     * Returns what the nodes share. All routers are in this process, so they see a changed table as
+     * soon as a MemDS node confirms it.
      */
     private EmbeddedNodes.Shared shared(Routers routers) {
         int shards = ShardCount.ofEmbedded(Runtime.getRuntime().availableProcessors());
@@ -186,7 +187,8 @@ public final class EmbeddedCluster implements RunningServer {
     }
 
     /**
-     * Returns the threads of the nodes. HTTP takes half of the processors. If that is a single thread, it runs the nodes too.
+     * Returns the threads of the nodes. HTTP takes half of the processors. If that is a single
+     * thread, it runs the nodes too.
      */
     private List<? extends LoopHost> nodeThreads(int shards) {
         List<LoopHost> ofHttp = http.threads();
@@ -200,9 +202,7 @@ public final class EmbeddedCluster implements RunningServer {
         stopped.countDown();
     }
 
-    /**
-     * Returns the current nodes. A restarted node replaces its predecessor.
-     */
+    /** Returns the current nodes. A restarted node replaces its predecessor. */
     List<NodeRuntime> nodes() {
         return nodes.all();
     }
@@ -229,8 +229,7 @@ public final class EmbeddedCluster implements RunningServer {
     }
 
     @Override
-    @SuppressWarnings(
-            "NullAway") // A failed start calls this before all fields are set.
+    @SuppressWarnings("NullAway") // A failed start calls this before all fields are set.
     public synchronized void close() {
         if (!closing.compareAndSet(false, true)) {
             return;

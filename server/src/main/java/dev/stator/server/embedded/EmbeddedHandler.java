@@ -11,8 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
-     * Passes the calls of an embedded cluster to its routers once the seed is loaded. Until then probes fail, and a request waits for a few seconds before it gets an error that SDKs retry. So no client sees a half-loaded table, or creates a table before the seed does.
-     */
+ * Passes the calls of an embedded cluster to its routers once the seed is loaded. Until then probes
+ * fail, and a request waits for a few seconds before it gets an error that SDKs retry. So no client
+ * sees a half-loaded table, or creates a table before the seed does.
+ */
 final class EmbeddedHandler implements ApiHandler {
     private static final int WAITING_MAX = 64;
     private static final long WAIT_SECONDS = 5;
@@ -44,9 +46,7 @@ final class EmbeddedHandler implements ApiHandler {
         }
     }
 
-    /**
-     * Refuses the call or lets it wait. Returns false if the seed has been loaded meanwhile.
-     */
+    /** Refuses the call or lets it wait. Returns false if the seed has been loaded meanwhile. */
     private synchronized boolean takeOver(ApiCall call) {
         if (isSeeded) {
             return false;
@@ -66,9 +66,7 @@ final class EmbeddedHandler implements ApiHandler {
         }
     }
 
-    /**
-     * Releases the waiting calls, because the seed is loaded. Any thread may call it.
-     */
+    /** Releases the waiting calls, because the seed is loaded. Any thread may call it. */
     synchronized void seeded() {
         isSeeded = true;
         waiting.forEach(call -> call.eventLoop().execute(() -> routers.handle(call)));

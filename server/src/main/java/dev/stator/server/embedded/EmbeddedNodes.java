@@ -1,18 +1,18 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.launch.StartFailures;
-import dev.stator.server.node.LocalTransport;
-import dev.stator.replication.Invariants;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
+import dev.stator.server.directory.NodeFiles;
+import dev.stator.server.embedded.SideBySide.Outcome;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
-import dev.stator.server.embedded.SideBySide.Outcome;
+import dev.stator.server.node.LocalTransport;
+import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.FreeSpace;
 import dev.stator.server.runtime.IndexProgress;
@@ -42,8 +42,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * The nodes of an embedded cluster. If one fails, the others keep running. A node that failed on a full disk restarts when there is room: its directory is intact, and the other nodes have what it missed.
-     */
+ * The nodes of an embedded cluster. If one fails, the others keep running. A node that failed on a
+ * full disk restarts when there is room: its directory is intact, and the other nodes have what it
+ * missed.
+ */
 final class EmbeddedNodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNodes.class);
 
@@ -68,9 +70,7 @@ final class EmbeddedNodes implements AutoCloseable {
     private final Shared shared;
     private final Consumer<String> allStopped;
 
-    /**
-     * The running and the stopped nodes. A restarted node replaces its predecessor.
-     */
+    /** The running and the stopped nodes. A restarted node replaces its predecessor. */
     private final List<NodeRuntime> nodes = new CopyOnWriteArrayList<>();
 
     private final List<Thread> restarts = new ArrayList<>();
@@ -88,9 +88,7 @@ final class EmbeddedNodes implements AutoCloseable {
         this.allStopped = allStopped;
     }
 
-    /**
-     * Returns a live view of the nodes, which reflects restarts.
-     */
+    /** Returns a live view of the nodes, which reflects restarts. */
     List<NodeRuntime> all() {
         return nodes;
     }
@@ -125,9 +123,7 @@ final class EmbeddedNodes implements AutoCloseable {
         nodes.forEach(NodeRuntime::start);
     }
 
-    /**
-     * Marks the zones that were emptied before an earlier start and still lack replicas.
-     */
+    /** Marks the zones that were emptied before an earlier start and still lack replicas. */
     private void findUnfilled() throws StartException {
         for (Genesis.Founder member : genesis.members()) {
             for (NodeRuntime node : nodes) {
@@ -212,9 +208,7 @@ final class EmbeddedNodes implements AutoCloseable {
                 cause -> stopped(member, cause));
     }
 
-    /**
-     * Handles the failure of a node. It runs on a thread of that node.
-     */
+    /** Handles the failure of a node. It runs on a thread of that node. */
     private synchronized void stopped(Genesis.Founder member, Throwable cause) {
         shared.transport().remove(member.node());
         if (isClosing()) {
@@ -272,17 +266,13 @@ final class EmbeddedNodes implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns whether a failed restart may succeed later.
-     */
+    /** Returns whether a failed restart may succeed later. */
     static boolean mayPass(Exception failure) {
         // The node's predecessor may not have closed the directory yet.
         return failure instanceof DirectoryLockedException || DiskSpace.isExhaustedBy(failure);
     }
 
-    /**
-     * Waits for one polling interval, and returns whether the cluster is closing.
-     */
+    /** Waits for one polling interval, and returns whether the cluster is closing. */
     private boolean awaitClosing() {
         try {
             return closing.await(LOOK_FOR_ROOM_MILLIS, TimeUnit.MILLISECONDS);
@@ -314,14 +304,16 @@ final class EmbeddedNodes implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts a node in place of its predecessor. Returns false if the cluster is closing.
-     */
+    /** Starts a node in place of its predecessor. Returns false if the cluster is closing. */
     private synchronized boolean begin(NodeRuntime node, NodeRuntime before) {
         if (isClosing()) {
             return false;
         }
-        Invariants.check(!before.isRunning() && before.nodeId().equals(node.nodeId()), "a node is to replace one that runs, or that has another identity", before.nodeId(), node.nodeId());
+        Invariants.check(
+                !before.isRunning() && before.nodeId().equals(node.nodeId()),
+                "a node is to replace one that runs, or that has another identity",
+                before.nodeId(),
+                node.nodeId());
         nodes.set(nodes.indexOf(before), node);
         shared.transport().add(node);
         node.start();

@@ -12,30 +12,25 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
-     * Opens the files of several zones in parallel, because most of the time is spent waiting for the disk.
-     */
+ * Opens the files of several zones in parallel, because most of the time is spent waiting for the
+ * disk.
+ */
 final class SideBySide {
     private SideBySide() {}
 
-    /**
-     * Opens the files of one zone.
-     */
+    /** Opens the files of one zone. */
     interface Opening<K, T> {
         T open(K zone) throws IOException;
     }
 
-    /**
-     * The result of opening one zone.
-     */
+    /** The result of opening one zone. */
     sealed interface Outcome<T> {
         record Opened<T>(T value) implements Outcome<T> {}
 
         record Failed<T>(IOException cause) implements Outcome<T> {}
     }
 
-    /**
-     * Tries all zones, and returns the outcomes in the order of the zones.
-     */
+    /** Tries all zones, and returns the outcomes in the order of the zones. */
     static <K, T> SequencedMap<K, Outcome<T>> open(List<K> zones, Opening<K, T> opening)
             throws InterruptedException {
         List<Callable<Outcome<T>>> tasks = new ArrayList<>();

@@ -1,15 +1,15 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
-import dev.stator.server.launch.StartFailures;
 import dev.stator.replication.Invariants;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
+import dev.stator.server.embedded.SideBySide.Outcome;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
-import dev.stator.server.embedded.SideBySide.Outcome;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
@@ -33,8 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * The directories of an embedded cluster, one for each zone. Any two hold all acknowledged data, so one may be lost. A deleted or emptied directory is {@linkplain #fill filled} from the others. A node whose directory is damaged or is an older copy does not start, because it may have forgotten a vote.
-     */
+ * The directories of an embedded cluster, one for each zone. Any two hold all acknowledged data, so
+ * one may be lost. A deleted or emptied directory is {@linkplain #fill filled} from the others. A
+ * node whose directory is damaged or is an older copy does not start, because it may have forgotten
+ * a vote.
+ */
 final class ZoneDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(ZoneDirectories.class);
 
@@ -42,30 +45,22 @@ final class ZoneDirectories {
     private final Map<String, NodeFiles> files = new LinkedHashMap<>();
     private final Map<String, String> lost = new LinkedHashMap<>();
 
-    /**
-     * The zones whose directories were deleted or emptied.
-     */
+    /** The zones whose directories were deleted or emptied. */
     private final Set<String> vacant = new LinkedHashSet<>();
 
-    /**
-     * The zones that are still being filled from the others.
-     */
+    /** The zones that are still being filled from the others. */
     private final Set<String> unfilled = new LinkedHashSet<>();
 
     ZoneDirectories(DataLocation data) {
         this.data = data;
     }
 
-    /**
-     * Returns the files of the usable zones, by zone.
-     */
+    /** Returns the files of the usable zones, by zone. */
     Map<String, NodeFiles> files() {
         return files;
     }
 
-    /**
-     * Returns the reason for each lost zone, by zone.
-     */
+    /** Returns the reason for each lost zone, by zone. */
     Map<String, String> lost() {
         return lost;
     }
@@ -79,7 +74,8 @@ final class ZoneDirectories {
     }
 
     /**
-     * Opens the directories and returns their genesis. If none belongs to a cluster, it forms a new one.
+     * Opens the directories and returns their genesis. If none belongs to a cluster, it forms a new
+     * one.
      */
     Genesis open() throws StartException, InterruptedException {
         refuseDirectoryOfNode();
@@ -95,13 +91,15 @@ final class ZoneDirectories {
     }
 
     /**
-     * Refuses the directory of a single node. A new cluster inside it would look as if all data were lost.
+     * Refuses the directory of a single node. A new cluster inside it would look as if all data
+     * were lost.
      */
     private void refuseDirectoryOfNode() throws StartException {
         if (data instanceof DataLocation.Directory(Path root)
                 && Files.exists(root.resolve(NodeIdentity.FILE_NAME))
                 && Files.exists(root.resolve(RunHistory.FILE_NAME))
-                && EmbeddedConfig.ZONES.stream().noneMatch(zone -> has(zone, DataDirectory.GENESIS_FILE))) {
+                && EmbeddedConfig.ZONES.stream()
+                        .noneMatch(zone -> has(zone, DataDirectory.GENESIS_FILE))) {
             throw new StartException(
                     new StartFailure.NotInCluster(
                             "the data directory %s is that of a single node: start it with 'stator node', or give the directory that holds zone-a, zone-b and zone-c"
@@ -109,9 +107,7 @@ final class ZoneDirectories {
         }
     }
 
-    /**
-     * Refuses the start if another process has locked the directories. It changes nothing.
-     */
+    /** Refuses the start if another process has locked the directories. It changes nothing. */
     void refuseIfInUse() throws StartException {
         for (String zone : EmbeddedConfig.ZONES) {
             try {
@@ -125,7 +121,9 @@ final class ZoneDirectories {
     }
 
     private Genesis openAndForm() throws StartException, InterruptedException {
-        boolean formed = EmbeddedConfig.ZONES.stream().anyMatch(zone -> has(zone, DataDirectory.GENESIS_FILE));
+        boolean formed =
+                EmbeddedConfig.ZONES.stream()
+                        .anyMatch(zone -> has(zone, DataDirectory.GENESIS_FILE));
         List<String> present = new ArrayList<>();
         for (String zone : EmbeddedConfig.ZONES) {
             if (formed && !has(zone, NodeIdentity.FILE_NAME)) {
@@ -154,22 +152,25 @@ final class ZoneDirectories {
         }
     }
 
-    /**
-     * Returns whether the zone's directory has to be {@linkplain #fill filled}.
-     */
+    /** Returns whether the zone's directory has to be {@linkplain #fill filled}. */
     boolean isVacant(String zone) {
         return vacant.contains(zone);
     }
 
     /**
-     * Gives a vacant directory its member's identity again. The node then fetches the data from the others.
+     * Gives a vacant directory its member's identity again. The node then fetches the data from the
+     * others.
      *
      * @param lastRun the member's latest run that the other nodes know
      * @param lastGroup the highest group id of which the member may have had a replica
      */
     NodeFiles fill(Genesis.Founder member, Genesis genesis, RunHistory lastRun, long lastGroup)
             throws IOException, StartException {
-        Invariants.check(isVacant(member.name()) && !files.containsKey(member.name()), "a zone that is not vacant is to be filled", member.name(), vacant);
+        Invariants.check(
+                isVacant(member.name()) && !files.containsKey(member.name()),
+                "a zone that is not vacant is to be filled",
+                member.name(),
+                vacant);
         Path directory = directory(member.name());
         FileDisk.createDirectories(directory);
         try (Disk disk = FileDisk.open(directory)) {
@@ -262,9 +263,7 @@ final class ZoneDirectories {
         }
     }
 
-    /**
-     * Returns the operator's warnings about zones that are lost or not filled yet.
-     */
+    /** Returns the operator's warnings about zones that are lost or not filled yet. */
     List<String> warnings() {
         List<String> all = new ArrayList<>(warningsOfLost());
         for (String zone : unfilled) {
@@ -323,11 +322,14 @@ final class ZoneDirectories {
     }
 
     /**
-     * Reads a zone's genesis. A damaged file counts as missing: the genesis never changes, and the other zones have it.
+     * Reads a zone's genesis. A damaged file counts as missing: the genesis never changes, and the
+     * other zones have it.
      */
     private Optional<Genesis> readGenesis(String zone, NodeFiles node) throws StartException {
         try {
-            return new DurableFile(node.disk(), DataDirectory.GENESIS_FILE).read().map(Genesis::decode);
+            return new DurableFile(node.disk(), DataDirectory.GENESIS_FILE)
+                    .read()
+                    .map(Genesis::decode);
         } catch (DamagedFileException e) {
             LOG.warn("{} is written again: {}", directory(zone), e.getMessage());
             return Optional.empty();
@@ -347,7 +349,8 @@ final class ZoneDirectories {
     }
 
     /**
-     * Gives up every directory that is an older copy, which the runs known to the other zones reveal.
+     * Gives up every directory that is an older copy, which the runs known to the other zones
+     * reveal.
      */
     private void compareRuns() throws StartException {
         for (String witness : List.copyOf(files.keySet())) {
@@ -371,9 +374,7 @@ final class ZoneDirectories {
         }
     }
 
-    /**
-     * Returns whether a zone accepts the runs of others. A lost zone accepts all.
-     */
+    /** Returns whether a zone accepts the runs of others. A lost zone accepts all. */
     private boolean admits(String zone, Map<UUID, RunHistory> runs) throws StartException {
         NodeFiles node = files.get(zone);
         try {

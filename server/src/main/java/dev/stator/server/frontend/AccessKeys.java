@@ -17,9 +17,7 @@ final class AccessKeys implements CredentialStore {
         keys = byId(credentials);
     }
 
-    /**
-     * Replaces all keys by those of the file. An invalid file throws and changes nothing.
-     */
+    /** Replaces all keys by those of the file. An invalid file throws and changes nothing. */
     void read(Path file) {
         keys = byId(CredentialsFile.read(file));
     }

@@ -1,15 +1,15 @@
 package dev.stator.server.frontend;
 
-import dev.stator.server.config.FileWatch;
-import dev.stator.server.launch.StartFailures;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.FileWatch;
 import dev.stator.server.config.TlsFiles;
 import dev.stator.server.http.ApiHandler;
 import dev.stator.server.http.HttpServer;
 import dev.stator.server.http.HttpServerConfig;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.RequestMeter;
 import dev.stator.server.runtime.LoopHost;
@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
-     * The HTTP listener for clients. It reloads access keys and certificates when their files change.
-     */
+ * The HTTP listener for clients. It reloads access keys and certificates when their files change.
+ */
 public final class ClientListener implements AutoCloseable {
     private static final String SERVICE = "dynamodb";
     private static final int EVENT_LOOPS_MAX = 4;
@@ -65,9 +65,7 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the verifier of signatures. It accepts every key if none is configured.
-     */
+    /** Returns the verifier of signatures. It accepts every key if none is configured. */
     private static SigV4Verifier verifier(ClientAccess access, List<FileWatch> watches) {
         if (access.credentials().isEmpty()) {
             return SigV4Verifier.permissive();
@@ -97,16 +95,12 @@ public final class ClientListener implements AutoCloseable {
         return http.openConnections();
     }
 
-    /**
-     * Returns the HTTP threads, which can run other loops too. They end with the listener.
-     */
+    /** Returns the HTTP threads, which can run other loops too. They end with the listener. */
     public List<LoopHost> threads() {
         return http.eventLoops().stream().<LoopHost>map(SocketLoopHost::new).toList();
     }
 
-    /**
-     * Stops accepting requests, and lets those in progress finish.
-     */
+    /** Stops accepting requests, and lets those in progress finish. */
     public void finish() {
         http.finish();
     }

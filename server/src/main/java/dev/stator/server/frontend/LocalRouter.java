@@ -12,15 +12,11 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/**
-     * Runs API calls within this process, without HTTP. They block, so no event loop may call it.
-     */
+/** Runs API calls within this process, without HTTP. They block, so no event loop may call it. */
 record LocalRouter(RouterRunner router, EventLoop loop, Caller caller) implements LocalCalls {
     private static final int ATTEMPTS_MAX = 20;
 
-    /**
-     * Runs a request, and retries it while the cluster is unavailable.
-     */
+    /** Runs a request, and retries it while the cluster is unavailable. */
     @Override
     public ApiResponse call(ApiRequest request) throws InterruptedException {
         for (int attempt = 1; ; attempt++) {

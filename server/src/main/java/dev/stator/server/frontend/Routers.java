@@ -1,6 +1,5 @@
 package dev.stator.server.frontend;
 
-import dev.stator.server.node.LocalTransport;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesRequest;
 import dev.stator.core.operations.api.Operation;
@@ -19,6 +18,7 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
+import dev.stator.server.node.LocalTransport;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.RouterRunner;
 import dev.stator.server.seed.Seed;
@@ -46,15 +46,14 @@ import org.slf4j.LoggerFactory;
 public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private static final Logger LOG = LoggerFactory.getLogger(Routers.class);
 
-    /**
-     * The instance number of the router that probes whether the cluster is ready.
-     */
+    /** The instance number of the router that probes whether the cluster is ready. */
     private static final int PROBE = -1;
 
     private static final int SEED = -2;
 
     /**
-     * The router for the control plane. Its messages cross the network, where an instance cannot be negative.
+     * The router for the control plane. Its messages cross the network, where an instance cannot be
+     * negative.
      */
     private static final int OPERATORS = Integer.MAX_VALUE;
 
@@ -65,9 +64,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private final Transport transport;
     private final Supplier<RouterClocks> clocks;
 
-    /**
-     * Counts the changes of tables that the MemDS nodes of this process have received.
-     */
+    /** Counts the changes of tables that the MemDS nodes of this process have received. */
     private final AtomicLong tableChanges = new AtomicLong();
 
     private final Map<Integer, RouterRunner> byInstance = new ConcurrentHashMap<>();
@@ -93,9 +90,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.clocks = clocks;
     }
 
-    /**
-     * Passes a new list of nodes to all routers. Any thread may call it.
-     */
+    /** Passes a new list of nodes to all routers. Any thread may call it. */
     public synchronized void know(List<ClusterNode> nodes) {
         cluster = nodes;
         byInstance.values().forEach(router -> router.know(nodes));
@@ -111,7 +106,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Tells the routers that a MemDS node of this process has a changed table. Any thread may call it.
+     * Tells the routers that a MemDS node of this process has a changed table. Any thread may call
+     * it.
      */
     public void tablesChanged() {
         tableChanges.incrementAndGet();
@@ -143,7 +139,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Creates a router. It is synchronized with {@link #know}, so that no router misses a list of nodes.
+     * Creates a router. It is synchronized with {@link #know}, so that no router misses a list of
+     * nodes.
      */
     private synchronized RouterRunner create(int instance, EventLoop loop) {
         RouterPlace place =
@@ -202,9 +199,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    /**
-     * Loads a seed directory into the cluster through a temporary router.
-     */
+    /** Loads a seed directory into the cluster through a temporary router. */
     public void seed(SeedConfig seed, @Nullable Path notes, String accountId)
             throws IOException, InterruptedException, SeedException {
         DefaultEventLoop loop = new DefaultEventLoop();
@@ -222,9 +217,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    /**
-     * Delivers a message to its router. Any thread may call it.
-     */
+    /** Delivers a message to its router. Any thread may call it. */
     @Override
     public void deliver(Envelope envelope) {
         RouterRunner router = byInstance.get(envelope.to().instance());
@@ -233,9 +226,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    /**
-     * Tells a router that its message will certainly not arrive. Any thread may call it.
-     */
+    /** Tells a router that its message will certainly not arrive. Any thread may call it. */
     @Override
     public void undelivered(Envelope envelope) {
         RouterRunner router = byInstance.get(envelope.from().instance());
@@ -244,9 +235,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    /**
-     * Tells all routers that the connection to a node was lost. Any thread may call it.
-     */
+    /** Tells all routers that the connection to a node was lost. Any thread may call it. */
     @Override
     public void disconnected(NodeId lost) {
         byInstance.values().forEach(router -> router.disconnected(lost));

@@ -1,4 +1,7 @@
-/** Connects clients to the cluster: the HTTP listener, its access keys, and the request routers of a process. */
+/**
+ * Connects clients to the cluster: the HTTP listener, its access keys, and the request routers of a
+ * process.
+ */
 @NullMarked
 package dev.stator.server.frontend;
 

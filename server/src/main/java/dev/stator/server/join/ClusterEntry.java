@@ -1,8 +1,8 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.formation.JoinMessage;
 import dev.stator.server.launch.StartException;
@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
-     * Runs the steps by which a starting node enters a cluster. It first checks the start with the other nodes. Then the node is a member already, refills a replaced disk, joins, or forms a cluster with the others.
-     */
+ * Runs the steps by which a starting node enters a cluster. It first checks the start with the
+ * other nodes. Then the node is a member already, refills a replaced disk, joins, or forms a
+ * cluster with the others.
+ */
 public final class ClusterEntry {
     private final NodeConfig config;
     private final DataDirectory directory;
@@ -24,12 +26,11 @@ public final class ClusterEntry {
     /** Whether the node has to join, whatever its directory says. */
     private boolean isUnlisted;
 
-    /**
-     * The cluster that the node has entered, and the formation, which goes on answering hellos.
-     */
+    /** The cluster that the node has entered, and the formation, which goes on answering hellos. */
     public record Entered(Genesis genesis, ClusterFormation formation) {}
 
-    public ClusterEntry(NodeConfig config, DataDirectory directory, RpcServer rpc, HelloSender hellos) {
+    public ClusterEntry(
+            NodeConfig config, DataDirectory directory, RpcServer rpc, HelloSender hellos) {
         this.config = config;
         this.directory = directory;
         this.rpc = rpc;

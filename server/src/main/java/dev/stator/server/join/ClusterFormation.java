@@ -1,13 +1,13 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.FormationProtocol;
 import dev.stator.server.formation.Genesis;
@@ -34,17 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * Runs the formation of a cluster for one node. The starting thread runs it until the node belongs to a cluster. After that, {@link #answerLater} answers the nodes that still ask.
-     */
+ * Runs the formation of a cluster for one node. The starting thread runs it until the node belongs
+ * to a cluster. After that, {@link #answerLater} answers the nodes that still ask.
+ */
 public final class ClusterFormation {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormation.class);
     private static final long TICK_MILLIS = 200;
     private static final long PATIENCE_MILLIS = 10_000;
 
-    /**
-     * The bound of the queue of hellos. Further hellos are dropped, and their senders retry.
-     */
+    /** The bound of the queue of hellos. Further hellos are dropped, and their senders retry. */
     private static final int HELLOS_MAX = 256;
 
     private final NodeConfig config;
@@ -97,7 +96,9 @@ public final class ClusterFormation {
         @Override
         public void send(String name, Hello hello) {
             Endpoint address = addresses.get(name);
-            if (address != null) { // The host name is resolved each time, because its DNS record may be new.
+            if (address
+                    != null) { // The host name is resolved each time, because its DNS record may be
+                               // new.
                 sender.send(name, address.resolve(), hello.encode());
             }
         }
@@ -116,7 +117,8 @@ public final class ClusterFormation {
     /**
      * Waits, without bound, until this node belongs to a cluster.
      *
-     * @param check is repeated during the wait, because members that were down at first ignore a stranger's hellos
+     * @param check is repeated during the wait, because members that were down at first ignore a
+     *     stranger's hellos
      */
     Genesis await(RpcServer server, Standing.Check check)
             throws StartException, IOException, InterruptedException {
@@ -196,36 +198,28 @@ public final class ClusterFormation {
         }
     }
 
-    /**
-     * Answers nodes that want to join or to refill a disk. The defaults apply during the start.
-     */
+    /** Answers nodes that want to join or to refill a disk. The defaults apply during the start. */
     public interface Reception {
-        /**
-     * Returns whether the cluster has no node of that name.
-     */
+        /** Returns whether the cluster has no node of that name. */
         default boolean isStranger(String name) {
             return false;
         }
 
-        /**
-     * Returns what this node knows about the named member, whose disk was replaced.
-     */
+        /** Returns what this node knows about the named member, whose disk was replaced. */
         default Optional<DiskQuestion.Tell> tellOf(String name) {
             return Optional.empty();
         }
 
-        /**
-     * Returns the address of a member for which {@link #tellOf} has an answer.
-     */
+        /** Returns the address of a member for which {@link #tellOf} has an answer. */
         default InetSocketAddress addressOf(String name) {
             throw new IllegalArgumentException("not a member: " + name);
         }
 
         /**
-     * Asks the control plane to add a node to the cluster.
-     *
-     * @param answer is called at most once, on any thread; without an answer the node retries
-     */
+         * Asks the control plane to add a node to the cluster.
+         *
+         * @param answer is called at most once, on any thread; without an answer the node retries
+         */
         default void join(ClusterNode node, Consumer<JoinMessage> answer) {}
     }
 

@@ -1,11 +1,11 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.formation.JoinMessage;
 import dev.stator.server.launch.StartException;
@@ -22,9 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
-     * Joins a node to an existing cluster. Any member can pass the request to the control plane.
-     */
+/** Joins a node to an existing cluster. Any member can pass the request to the control plane. */
 public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
     private static final long ASK_EVERY_MILLIS = 1_000;
@@ -43,11 +41,12 @@ public final class ClusterJoin {
     }
 
     /**
-     * Returns whether the node has to join: it is in no cluster, or was removed from its cluster. A node whose new roles would lose its replicas has to join too. Those roles are valid only after a removal, of which the node may not have heard.
+     * Returns whether the node has to join: it is in no cluster, or was removed from its cluster. A
+     * node whose new roles would lose its replicas has to join too. Those roles are valid only
+     * after a removal, of which the node may not have heard.
      */
     static boolean isNeeded(NodeConfig config, NodeFiles files) throws IOException {
-        Optional<byte[]> genesis =
-                new DurableFile(files.disk(), DataDirectory.GENESIS_FILE).read();
+        Optional<byte[]> genesis = new DurableFile(files.disk(), DataDirectory.GENESIS_FILE).read();
         return genesis.isEmpty()
                 || KnownNodes.open(files.disk(), Genesis.decode(genesis.get()))
                         .present()
@@ -85,7 +84,8 @@ public final class ClusterJoin {
     }
 
     /**
-     * Returns this node's entry for the list of nodes. The rack is added later, if the feature level allows it.
+     * Returns this node's entry for the list of nodes. The rack is added later, if the feature
+     * level allows it.
      */
     public static ClusterNode self(NodeConfig config, NodeId node) {
         return new ClusterNode(
@@ -122,9 +122,7 @@ public final class ClusterJoin {
         }
     }
 
-    /**
-     * Refuses a directory of another cluster, because the group ids of two clusters collide.
-     */
+    /** Refuses a directory of another cluster, because the group ids of two clusters collide. */
     private void refuseOtherCluster(JoinMessage.Welcome welcome)
             throws StartException, IOException {
         Optional<UUID> other =
@@ -150,9 +148,7 @@ public final class ClusterJoin {
                         "node '%s' answers: %s".formatted(refused.name(), refused.reason())));
     }
 
-    /**
-     * Records the membership. The genesis is written last, so an interrupted start joins again.
-     */
+    /** Records the membership. The genesis is written last, so an interrupted start joins again. */
     static void enter(NodeFiles files, JoinMessage.Welcome welcome) throws IOException {
         KnownNodes.begin(files.disk(), welcome.nodes());
         new DurableFile(files.disk(), DataDirectory.GENESIS_FILE)

@@ -1,11 +1,11 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.DiskQuestion.Tell;
 import dev.stator.server.formation.Hello;
@@ -36,10 +36,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * Gives an empty directory the identity of the member whose disk was lost, see {@link Replacement}. Every other node has to report what it knows about the member, because a single node may know its latest run or group. There is nothing to refill if the other nodes belong to no cluster yet, or do not know this node.
-     *
-     * <p>The configuration may list only some nodes, or nodes that are gone. So, once a node has reported the member's identity, the member asks to join, and the control plane answers with the list of nodes.
-     */
+ * Gives an empty directory the identity of the member whose disk was lost, see {@link Replacement}.
+ * Every other node has to report what it knows about the member, because a single node may know its
+ * latest run or group. There is nothing to refill if the other nodes belong to no cluster yet, or
+ * do not know this node.
+ *
+ * <p>The configuration may list only some nodes, or nodes that are gone. So, once a node has
+ * reported the member's identity, the member asks to join, and the control plane answers with the
+ * list of nodes.
+ */
 final class DiskReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReplacement.class);
     private static final long ASK_EVERY_MILLIS = 200;
@@ -47,15 +52,14 @@ final class DiskReplacement {
     private static final long SAY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The rounds to wait for optional answers: from drained nodes, and after a node has called this one a stranger.
+     * The rounds to wait for optional answers: from drained nodes, and after a node has called this
+     * one a stranger.
      */
     private static final int ROUNDS_OF_GRACE = 10;
 
     private static final int ANSWERS_MAX = 256;
 
-    /**
-     * The run history of a member that no node has heard from.
-     */
+    /** The run history of a member that no node has heard from. */
     private static final RunHistory UNHEARD = new RunHistory(1, List.of(0L));
 
     private final NodeConfig config;
@@ -66,13 +70,12 @@ final class DiskReplacement {
     private final SortedMap<String, Tell> told = new TreeMap<>();
     private final Set<String> unformed = new TreeSet<>();
 
-    /**
-     * The nodes that have lost their disks too, and so know nothing about the member.
-     */
+    /** The nodes that have lost their disks too, and so know nothing about the member. */
     private final Set<String> emptied = new TreeSet<>();
 
     /**
-     * The addresses of the other nodes by name. They come from the configuration until the control plane answers.
+     * The addresses of the other nodes by name. They come from the configuration until the control
+     * plane answers.
      */
     private final SortedMap<String, List<Endpoint>> others = new TreeMap<>();
 
@@ -82,9 +85,7 @@ final class DiskReplacement {
     private int round;
     private int welcomedInRound;
 
-    /**
-     * The round in which a node first called this one a stranger, or zero.
-     */
+    /** The round in which a node first called this one a stranger, or zero. */
     private int strangerInRound;
 
     DiskReplacement(
@@ -100,7 +101,8 @@ final class DiskReplacement {
     /**
      * Waits, without bound, until all others have answered, and prepares the directory.
      *
-     * @return the control plane's answer; empty if the node was no member, or if the feature level allows no change of nodes
+     * @return the control plane's answer; empty if the node was no member, or if the feature level
+     *     allows no change of nodes
      */
     Optional<Welcome> run(RpcServer server)
             throws StartException, IOException, InterruptedException {
@@ -164,7 +166,8 @@ final class DiskReplacement {
     }
 
     /**
-     * Asks the missing nodes, and one that has answered: its answer renews the list of nodes, in which a missing node may be drained by now.
+     * Asks the missing nodes, and one that has answered: its answer renews the list of nodes, in
+     * which a missing node may be drained by now.
      */
     private void ask(List<String> missing) {
         round++;
@@ -176,7 +179,9 @@ final class DiskReplacement {
     }
 
     /**
-     * Asks for the list of nodes by a request to join. It asks only right after a node has confirmed the membership, because a removed member would join again. It also waits for the start check, because the request would take the address from a running namesake.
+     * Asks for the list of nodes by a request to join. It asks only right after a node has
+     * confirmed the membership, because a removed member would join again. It also waits for the
+     * start check, because the request would take the address from a running namesake.
      */
     private void askForList(Tell tell) {
         if (tell.level() >= FeatureLevel.NODES_JOIN
@@ -210,9 +215,7 @@ final class DiskReplacement {
         return knowsNodes && !told.isEmpty() && missing().stream().noneMatch(this::isWaitedFor);
     }
 
-    /**
-     * Returns whether the node was no member of a cluster.
-     */
+    /** Returns whether the node was no member of a cluster. */
     private boolean isNew() {
         return config.whenEmpty().mayJoin()
                 ? strangerInRound > 0 && round > strangerInRound + ROUNDS_OF_GRACE
@@ -220,7 +223,9 @@ final class DiskReplacement {
     }
 
     /**
-     * Returns the address to put into a question, or an empty string. The other nodes may not know a joining node, or may have an old address. Some rounds omit the address, because earlier versions cannot read a question that has one.
+     * Returns the address to put into a question, or an empty string. The other nodes may not know
+     * a joining node, or may have an old address. Some rounds omit the address, because earlier
+     * versions cannot read a question that has one.
      */
     private String ownAddress() {
         boolean mayBeRead = welcome.isPresent() || standing == Standing.UNLISTED;
@@ -233,7 +238,8 @@ final class DiskReplacement {
     }
 
     /**
-     * Returns whether a node's answer is needed. That of a drained node is not: an operator can drain a dead node, but cannot always remove it before this node is back.
+     * Returns whether a node's answer is needed. That of a drained node is not: an operator can
+     * drain a dead node, but cannot always remove it before this node is back.
      */
     private boolean isWaitedFor(String name) {
         if (welcome.isEmpty()) {

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * The latest list of the cluster's nodes that this node has received. The list is stored in the data directory, so that the node finds the others after a restart. It is thread-safe.
-     */
+ * The latest list of the cluster's nodes that this node has received. The list is stored in the
+ * data directory, so that the node finds the others after a restart. It is thread-safe.
+ */
 public final class KnownNodes {
     static final String FILE = "nodes";
 
@@ -35,24 +36,21 @@ public final class KnownNodes {
         this.present = present;
     }
 
-    /**
-     * Reads the stored list. Without one, the list holds the founders.
-     */
+    /** Reads the stored list. Without one, the list holds the founders. */
     public static KnownNodes open(Disk disk, Genesis genesis) throws IOException {
         DurableFile file = new DurableFile(disk, FILE);
         return new KnownNodes(
                 file, file.read().map(NodeList::decode).orElse(new NodeList(0, genesis.nodes())));
     }
 
-    /**
-     * Stores the first list of a node that has just joined.
-     */
+    /** Stores the first list of a node that has just joined. */
     static void begin(Disk disk, NodeList nodes) throws IOException {
         new DurableFile(disk, FILE).replace(nodes.encode());
     }
 
     /**
-     * Refuses the start if the directory belongs to another or a removed node, or if the configured zone or roles are not allowed for it.
+     * Refuses the start if the directory belongs to another or a removed node, or if the configured
+     * zone or roles are not allowed for it.
      */
     public void checkPlaceOf(NodeConfig config, NodeId self) throws StartException {
         checkNameOf(config, self);
@@ -69,9 +67,7 @@ public final class KnownNodes {
         checkRolesOf(config, known.get());
     }
 
-    /**
-     * Refuses the start if the cluster knows the directory's node under another name.
-     */
+    /** Refuses the start if the cluster knows the directory's node under another name. */
     void checkNameOf(NodeConfig config, NodeId self) throws StartException {
         Optional<String> name = nameOf(self).filter(listed -> !listed.equals(config.name()));
         if (name.isPresent()) {

@@ -1,6 +1,5 @@
 package dev.stator.server.join;
 
-import dev.stator.server.node.NodeRuntime;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
@@ -14,6 +13,7 @@ import dev.stator.server.formation.Genesis;
 import dev.stator.server.formation.Inquiry;
 import dev.stator.server.formation.Inquiry.Activity;
 import dev.stator.server.formation.JoinMessage;
+import dev.stator.server.node.NodeRuntime;
 import dev.stator.storage.identity.RunHistory;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -25,9 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
-     * Answers starting nodes, joining nodes, and members whose disk was replaced.
-     */
+/** Answers starting nodes, joining nodes, and members whose disk was replaced. */
 public final class Newcomers implements ClusterFormation.Reception {
     private final String name;
     private final Genesis genesis;
@@ -130,7 +128,8 @@ public final class Newcomers implements ClusterFormation.Reception {
     }
 
     /**
-     * Adds the configured address to an entry without one, because the newcomer's configuration may lack it.
+     * Adds the configured address to an entry without one, because the newcomer's configuration may
+     * lack it.
      */
     private ClusterNode reachable(ClusterNode known) {
         List<Endpoint> at = addresses.of(known);

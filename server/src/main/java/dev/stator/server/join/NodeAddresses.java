@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
-     * Finds the addresses of other nodes in the configuration and in the cluster's list of nodes. Either source may be out of date.
-     */
+ * Finds the addresses of other nodes in the configuration and in the cluster's list of nodes.
+ * Either source may be out of date.
+ */
 public record NodeAddresses(NodeConfig config) {
     List<Endpoint> of(ClusterNode node) {
         Optional<Endpoint> configured =
@@ -27,9 +28,7 @@ public record NodeAddresses(NodeConfig config) {
         return Stream.concat(configured.stream(), told.stream()).distinct().toList();
     }
 
-    /**
-     * Returns the known addresses of all other nodes. Host names are not resolved yet.
-     */
+    /** Returns the known addresses of all other nodes. Host names are not resolved yet. */
     public Map<NodeId, List<InetSocketAddress>> others(NodeList nodes, NodeId self) {
         Map<NodeId, List<InetSocketAddress>> others = new LinkedHashMap<>();
         for (ClusterNode node : nodes.nodes()) {

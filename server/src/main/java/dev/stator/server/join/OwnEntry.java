@@ -14,9 +14,7 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
-     * Keeps this node's address, roles and rack up to date in the cluster's list of nodes.
-     */
+/** Keeps this node's address, roles and rack up to date in the cluster's list of nodes. */
 public record OwnEntry(
         ClusterNode place,
         KnownNodes nodes,
@@ -25,9 +23,7 @@ public record OwnEntry(
     private static final Logger LOG = LoggerFactory.getLogger(OwnEntry.class);
     private static final long LOOK_EVERY_MILLIS = 2_000;
 
-    /**
-     * Checks the entry periodically until the result is closed.
-     */
+    /** Checks the entry periodically until the result is closed. */
     public AutoCloseable startIn(EventLoop loop) {
         Future<?> looking =
                 loop.scheduleWithFixedDelay(

@@ -1,7 +1,5 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
@@ -9,6 +7,8 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.formation.Inquiry;
 import dev.stator.server.formation.Inquiry.Activity;
@@ -31,19 +31,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * Sends the {@link Inquiry} of a starting node, and refuses the start by {@link StartRules}. An unreachable node raises no objection, so the nodes of a cluster can start in any order.
-     */
+ * Sends the {@link Inquiry} of a starting node, and refuses the start by {@link StartRules}. An
+ * unreachable node raises no objection, so the nodes of a cluster can start in any order.
+ */
 final class StartCheck implements Standing.Check {
     private static final Logger LOG = LoggerFactory.getLogger(StartCheck.class);
 
-    /**
-     * A member asks at most this many nodes. One node that hears a namesake is enough.
-     */
+    /** A member asks at most this many nodes. One node that hears a namesake is enough. */
     private static final int ASKED_BY_MEMBER_MAX = 16;
 
-    /**
-     * A node that hangs delays the start of a member by this time.
-     */
+    /** A node that hangs delays the start of a member by this time. */
     private static final long MEMBER_WAIT_MILLIS_MAX = 2_500;
 
     private static final long NEWCOMER_WAIT_MILLIS_MAX = 5_000;
@@ -53,18 +50,14 @@ final class StartCheck implements Standing.Check {
      */
     private static final long CONFIRM_AFTER_MILLIS = 300;
 
-    /**
-     * A silent connection times out within this many inquiries.
-     */
+    /** A silent connection times out within this many inquiries. */
     private static final int INQUIRIES_MAX = 6;
 
     private final NodeConfig config;
     private final DataDirectory directory;
     private final HelloSender sender;
 
-    /**
-     * Whether a node closed the connection on the last inquiry, as earlier versions do.
-     */
+    /** Whether a node closed the connection on the last inquiry, as earlier versions do. */
     private boolean isUnanswered;
 
     StartCheck(NodeConfig config, DataDirectory directory, HelloSender sender) {
@@ -107,7 +100,8 @@ final class StartCheck implements Standing.Check {
     }
 
     /**
-     * Returns the nodes that a member asks. Its own last address comes first: if this directory is a copy, the original answers there.
+     * Returns the nodes that a member asks. Its own last address comes first: if this directory is
+     * a copy, the original answers there.
      */
     private Map<Endpoint, String> askedByMember(NodeList nodes, NodeId self) {
         Map<Endpoint, String> all = new LinkedHashMap<>();
@@ -144,7 +138,8 @@ final class StartCheck implements Standing.Check {
     }
 
     /**
-     * Repeats the inquiry while a namesake is silent, because it may have lost power or may only pause.
+     * Repeats the inquiry while a namesake is silent, because it may have lost power or may only
+     * pause.
      */
     private List<InCluster> askUntilCertain(StartRules rules, Map<Endpoint, String> others)
             throws InterruptedException {

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
-     * Decides from the answers of other nodes whether a node may start with its directory and flags.
-     * Every refusal tells the operator what to do.
-     *
-     * @param node the identity in the directory
-     * @param membership empty if the directory belongs to no cluster
-     * @param isUnused whether the directory holds nothing that could be lost
-     */
+ * Decides from the answers of other nodes whether a node may start with its directory and flags.
+ * Every refusal tells the operator what to do.
+ *
+ * @param node the identity in the directory
+ * @param membership empty if the directory belongs to no cluster
+ * @param isUnused whether the directory holds nothing that could be lost
+ */
 record StartRules(
         NodeConfig config,
         Optional<NodeId> node,
@@ -73,9 +73,7 @@ record StartRules(
         return !own.isEmpty() && isListedBy(newest(own));
     }
 
-    /**
-     * Returns the answers from the directory's cluster, or all answers if it has no cluster.
-     */
+    /** Returns the answers from the directory's cluster, or all answers if it has no cluster. */
     List<InCluster> ofOwnCluster(List<InCluster> answers) {
         return answers.stream()
                 .filter(answer ->
@@ -96,7 +94,8 @@ record StartRules(
     }
 
     /**
-     * Refuses a directory of another cluster. A minority of answers proves nothing, because those nodes may run on the wrong directories.
+     * Refuses a directory of another cluster. A minority of answers proves nothing, because those
+     * nodes may run on the wrong directories.
      */
     private Optional<String> otherCluster(List<InCluster> answers) {
         if (answers.isEmpty()

@@ -1,4 +1,7 @@
-/** How a starting node enters a cluster: the start check, formation, joining, and the refill of a replaced disk. */
+/**
+ * How a starting node enters a cluster: the start check, formation, joining, and the refill of a
+ * replaced disk.
+ */
 @NullMarked
 package dev.stator.server.join;
 

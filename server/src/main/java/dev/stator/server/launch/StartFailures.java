@@ -22,8 +22,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
-     * Translates the errors of a start into {@link StartFailure}s, which the command prints as one line.
-     */
+ * Translates the errors of a start into {@link StartFailure}s, which the command prints as one
+ * line.
+ */
 public final class StartFailures {
     private StartFailures() {}
 
@@ -58,7 +59,8 @@ public final class StartFailures {
     }
 
     /**
-     * Like {@link #ofDirectory}, but advises a node with a damaged directory to refill it from the other nodes.
+     * Like {@link #ofDirectory}, but advises a node with a damaged directory to refill it from the
+     * other nodes.
      */
     public static StartException ofNodeDirectory(Path directory, IOException cause) {
         StartException failed = ofDirectory(directory, cause);
@@ -71,9 +73,7 @@ public final class StartFailures {
                 : failed;
     }
 
-    /**
-     * Returns whether files are missing or corrupt, which makes the directory unusable.
-     */
+    /** Returns whether files are missing or corrupt, which makes the directory unusable. */
     public static boolean isDamage(IOException cause) {
         return cause instanceof DamagedFileException
                 || cause instanceof MissingIdentityException
@@ -107,10 +107,11 @@ public final class StartFailures {
     }
 
     /**
-     * Refuses a start whose listeners would fail. They are opened last, after the directory has been written to.
+     * Refuses a start whose listeners would fail. They are opened last, after the directory has
+     * been written to.
      */
-    public static void checkListeners(Endpoint http, ClientAccess access, Optional<Endpoint> metrics)
-            throws StartException {
+    public static void checkListeners(
+            Endpoint http, ClientAccess access, Optional<Endpoint> metrics) throws StartException {
         checkAddress(http);
         if (metrics.isPresent()) {
             checkAddress(metrics.get());

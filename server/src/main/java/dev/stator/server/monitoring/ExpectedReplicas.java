@@ -14,8 +14,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
-     * Tracks the replicas that the nodes of this process should have. A node that was down or has lost its disk cannot know them, and a group without a leader does not invite it. So this class asks the control plane for all groups until each replica has arrived. One thread updates it; any thread reads it.
-     */
+ * Tracks the replicas that the nodes of this process should have. A node that was down or has lost
+ * its disk cannot know them, and a group without a leader does not invite it. So this class asks
+ * the control plane for all groups until each replica has arrived. One thread updates it; any
+ * thread reads it.
+ */
 final class ExpectedReplicas {
     static final int PAGE_GROUPS = 1_000;
 
@@ -42,15 +45,14 @@ final class ExpectedReplicas {
     }
 
     /**
-     * Returns whether all replicas were present at the last update. Leaders create later ones at once.
+     * Returns whether all replicas were present at the last update. Leaders create later ones at
+     * once.
      */
     boolean isSettled() {
         return isSettled;
     }
 
-    /**
-     * Requests another update: this process was cut off, and groups may have been created.
-     */
+    /** Requests another update: this process was cut off, and groups may have been created. */
     void doubt() {
         isSettled = false;
     }

@@ -1,10 +1,10 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeStatus;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.partition.ExpiredItems;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.server.node.NodeStatus;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -15,15 +15,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/**
-     * Metrics of how far tables are behind with deleting expired items.
-     */
+/** Metrics of how far tables are behind with deleting expired items. */
 final class ExpiryMetrics {
     private ExpiryMetrics() {}
 
-    /**
-     * The expired items in those partitions of a table that this process leads.
-     */
+    /** The expired items in those partitions of a table that this process leads. */
     private record Backlog(TableDescriptor table, long items, long oldestSeconds) {
         Backlog with(ExpiredItems more) {
             long oldest =

@@ -1,17 +1,15 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeStatus;
 import static dev.stator.server.monitoring.MemberMetrics.perNode;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.ReplicaReport;
+import dev.stator.server.node.NodeStatus;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
-     * Metrics of the faults of this process's nodes. Missing information never reads as healthy.
-     */
+/** Metrics of the faults of this process's nodes. Missing information never reads as healthy. */
 final class HealthMetrics {
     private HealthMetrics() {}
 
@@ -64,7 +62,8 @@ final class HealthMetrics {
     }
 
     /**
-     * Counts a node's missing replicas. After a disk replacement it assumes one until the control plane answers.
+     * Counts a node's missing replicas. After a disk replacement it assumes one until the control
+     * plane answers.
      */
     private static long missing(NodeStatus node, HealthWatch watch) {
         return watch.expected()

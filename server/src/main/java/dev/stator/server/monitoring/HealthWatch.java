@@ -1,12 +1,12 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.node.NodeStatus;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.node.NodeStatus;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -25,24 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * Finds out what the nodes of this process cannot see from their replicas: whether there is a quorum, and which replicas they lack. It reports to the log and the metrics, and adds outages to the cluster's events. It runs on a virtual thread of its own, which waits for each answer.
-     */
+ * Finds out what the nodes of this process cannot see from their replicas: whether there is a
+ * quorum, and which replicas they lack. It reports to the log and the metrics, and adds outages to
+ * the cluster's events. It runs on a virtual thread of its own, which waits for each answer.
+ */
 public final class HealthWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
     private static final long LOOK_EVERY_MILLIS = 2_000;
 
-    /**
-     * In a healthy cluster, only every fifth check asks the control plane.
-     */
+    /** In a healthy cluster, only every fifth check asks the control plane. */
     private static final int CALM_LOOKS = 5;
 
-    /**
-     * This exceeds the deadline of a router, which answers every request unless it has stopped.
-     */
+    /** This exceeds the deadline of a router, which answers every request unless it has stopped. */
     private static final long ANSWER_SECONDS_MAX = 15;
 
     /**
-     * The bound of the events that wait for the control plane. Beyond it the oldest event is only in the log.
+     * The bound of the events that wait for the control plane. Beyond it the oldest event is only
+     * in the log.
      */
     private static final int UNSENT_MAX = 64;
 
@@ -93,9 +92,7 @@ public final class HealthWatch implements AutoCloseable {
         return expected;
     }
 
-    /**
-     * Returns whether the control plane has answered the last probe.
-     */
+    /** Returns whether the control plane has answered the last probe. */
     boolean hasQuorum() {
         return hasQuorum;
     }
@@ -153,7 +150,8 @@ public final class HealthWatch implements AutoCloseable {
     }
 
     /**
-     * Logs partitions without a quorum. It reads the replicas only if enough nodes are unheard for that.
+     * Logs partitions without a quorum. It reads the replicas only if enough nodes are unheard for
+     * that.
      */
     private void checkPartitions(int unheard) {
         long without =

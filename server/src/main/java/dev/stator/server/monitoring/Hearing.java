@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
-     * Tells which nodes the cluster has, and which of them this process hears. It is thread-safe.
-     *
-     * @param hears is also true for the running nodes of this process
-     */
+ * Tells which nodes the cluster has, and which of them this process hears. It is thread-safe.
+ *
+ * @param hears is also true for the running nodes of this process
+ */
 public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
     String name(NodeId node) {
         return nodes.get().find(node).map(ClusterNode::name).orElse(node.toString());
@@ -28,9 +28,7 @@ public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
                 .toList();
     }
 
-    /**
-     * Returns whether more than half of the voters of a replica's group are heard.
-     */
+    /** Returns whether more than half of the voters of a replica's group are heard. */
     boolean hearsQuorumOf(ReplicaStatus replica) {
         List<Member> voters =
                 replica.configuration().members().stream().filter(Member::votes).toList();
@@ -38,9 +36,7 @@ public record Hearing(Supplier<NodeList> nodes, Predicate<NodeId> hears) {
                 > voters.size();
     }
 
-    /**
-     * Returns whether a replica holds its group's lease, or follows a leader that can hold it.
-     */
+    /** Returns whether a replica holds its group's lease, or follows a leader that can hold it. */
     boolean hasLeader(ReplicaStatus replica) {
         if (replica.leads()) {
             return replica.serves();

@@ -1,6 +1,5 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeStatus;
 import static dev.stator.server.monitoring.ProcessMetrics.gauge;
 import static dev.stator.server.monitoring.ProcessMetrics.point;
 
@@ -9,6 +8,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+import dev.stator.server.node.NodeStatus;
 import dev.stator.server.runtime.GroupChanges;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -22,8 +22,9 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
-     * Metrics of a node as a member of groups. Labels name nodes and never groups, because there may be thousands of groups.
-     */
+ * Metrics of a node as a member of groups. Labels name nodes and never groups, because there may be
+ * thousands of groups.
+ */
 final class MemberMetrics {
     private MemberMetrics() {}
 

@@ -1,8 +1,8 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeRuntime;
 import dev.stator.core.routing.Overload;
 import dev.stator.server.metrics.RequestMeter;
+import dev.stator.server.node.NodeRuntime;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -10,9 +10,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Locale;
 
-/**
-     * Metrics of the requests that a process has refused under load.
-     */
+/** Metrics of the requests that a process has refused under load. */
 final class OverloadMetrics {
     private OverloadMetrics() {}
 

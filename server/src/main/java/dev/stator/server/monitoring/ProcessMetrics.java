@@ -1,9 +1,5 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.launch.StartFailures;
-import dev.stator.server.node.NodeStatus;
-import dev.stator.server.frontend.ClientListener;
 import dev.stator.core.changes.Propagator.Lag;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.NodeRole;
@@ -12,10 +8,14 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.frontend.ClientListener;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.server.metrics.JvmMetrics;
 import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.metrics.RequestMeter;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.node.NodeStatus;
 import dev.stator.storage.changelog.ChangeLogStatus;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -33,8 +33,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
-     * Gathers the metrics of this process for each scrape. Shards and MemDS answer between their other tasks. Only the leaders of a table's partitions know the lag of its indexes, so each process reports the lag of the partitions that it leads.
-     */
+ * Gathers the metrics of this process for each scrape. Shards and MemDS answer between their other
+ * tasks. Only the leaders of a table's partitions know the lag of its indexes, so each process
+ * reports the lag of the partitions that it leads.
+ */
 public final class ProcessMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -124,9 +126,7 @@ public final class ProcessMetrics {
         return gauge.build();
     }
 
-    /**
-     * Returns the metric of a node's roles, by which dashboards tell nodes apart.
-     */
+    /** Returns the metric of a node's roles, by which dashboards tell nodes apart. */
     public static GaugeSnapshot roles(NodeEntry node) {
         GaugeSnapshot.Builder gauge = gauge("stator_node_role", "1 for each role that a node has.");
         for (NodeRole role : node.roles().roles()) {

@@ -8,9 +8,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
-     * Logs the loss of a quorum, repeats the warning each minute, and describes the recovery.
-     */
+/** Logs the loss of a quorum, repeats the warning each minute, and describes the recovery. */
 final class QuorumLog {
     static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -45,9 +43,7 @@ final class QuorumLog {
         }
     }
 
-    /**
-     * Records that there is a quorum. Returns a description of the outage, if this ends one.
-     */
+    /** Records that there is a quorum. Returns a description of the outage, if this ends one. */
     Optional<String> held(long nowNanos) {
         if (lostAtNanos.isEmpty()) {
             return Optional.empty();

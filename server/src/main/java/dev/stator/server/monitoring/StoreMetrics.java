@@ -1,10 +1,10 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeRuntime;
 import static dev.stator.server.monitoring.ProcessMetrics.gauge;
 import static dev.stator.server.monitoring.ProcessMetrics.point;
 
 import dev.stator.server.memory.MemoryBudget;
+import dev.stator.server.node.NodeRuntime;
 import dev.stator.storage.store.StoreStatus;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -30,7 +30,8 @@ public final class StoreMetrics {
         }
     }
 
-    public static void addTo(MetricSnapshots.Builder all, List<NodeRuntime> nodes, MemoryBudget memory) {
+    public static void addTo(
+            MetricSnapshots.Builder all, List<NodeRuntime> nodes, MemoryBudget memory) {
         new StoreMetrics(all, nodes).add();
         all.metricSnapshot(
                 gauge("stator_memory_budget_bytes", "What the process may have resident.")

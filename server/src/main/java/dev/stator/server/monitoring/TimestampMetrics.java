@@ -1,9 +1,9 @@
 package dev.stator.server.monitoring;
 
-import dev.stator.server.node.NodeStatus;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.GroupId;
+import dev.stator.server.node.NodeStatus;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -12,9 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
-     * Metrics of the partitions whose timestamps are in the future because a clock was wrong.
-     */
+/** Metrics of the partitions whose timestamps are in the future because a clock was wrong. */
 final class TimestampMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
 

@@ -11,26 +11,21 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
-     * Connects the nodes of one process by putting message objects into the receiver's queue. A message to a stopped node is lost, and routers and auto-admin are notified of that.
-     */
+ * Connects the nodes of one process by putting message objects into the receiver's queue. A message
+ * to a stopped node is lost, and routers and auto-admin are notified of that.
+ */
 public final class LocalTransport implements Transport {
     private final Map<NodeId, NodeRuntime> nodes = new ConcurrentHashMap<>();
     private volatile Optional<RouterSide> routers = Optional.empty();
 
-    /**
-     * The request routers of the process. Any thread may call them.
-     */
+    /** The request routers of the process. Any thread may call them. */
     public interface RouterSide {
         void deliver(Envelope envelope);
 
-        /**
-     * Reports that a message will certainly not arrive.
-     */
+        /** Reports that a message will certainly not arrive. */
         void undelivered(Envelope envelope);
 
-        /**
-     * Reports that a node will not answer its outstanding requests.
-     */
+        /** Reports that a node will not answer its outstanding requests. */
         void disconnected(NodeId node);
     }
 
@@ -38,16 +33,15 @@ public final class LocalTransport implements Transport {
         nodes.put(node.nodeId(), node);
     }
 
-    /**
-     * Removes a stopped node, and tells the routers that it will not answer.
-     */
+    /** Removes a stopped node, and tells the routers that it will not answer. */
     public void remove(NodeId node) {
         nodes.remove(node);
         routers.ifPresent(asking -> asking.disconnected(node));
     }
 
     /**
-     * Sets the receiver of all messages to routers. Routers keep running when the node in their address stops.
+     * Sets the receiver of all messages to routers. Routers keep running when the node in their
+     * address stops.
      */
     public void routeRoutersTo(RouterSide receiver) {
         routers = Optional.of(receiver);

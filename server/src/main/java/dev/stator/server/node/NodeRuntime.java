@@ -1,6 +1,5 @@
 package dev.stator.server.node;
 
-import dev.stator.server.directory.NodeFiles;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
@@ -12,6 +11,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.runtime.ControlRunner;
 import dev.stator.server.runtime.EventLoop;
 import dev.stator.server.runtime.FreeSpace;
@@ -48,30 +48,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * One node: its shards, WAL and store, MemDS and auto-admin, wired together and to the other nodes
-     * by a transport.
-     *
-     * <p>A node has one thread for each shard, one for MemDS and auto-admin, and those of its {@link NodeStorage}, whatever the number of groups. The threads of shards and of MemDS may be shared with other nodes of the process. A failed fsync, a failed write, or a violated invariant stops this node and no other.
-     */
+ * One node: its shards, WAL and store, MemDS and auto-admin, wired together and to the other nodes
+ * by a transport.
+ *
+ * <p>A node has one thread for each shard, one for MemDS and auto-admin, and those of its {@link
+ * NodeStorage}, whatever the number of groups. The threads of shards and of MemDS may be shared
+ * with other nodes of the process. A failed fsync, a failed write, or a violated invariant stops
+ * this node and no other.
+ */
 public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
-    /**
-     * The name of the loop of MemDS and auto-admin. All other loops are shards.
-     */
+    /** The name of the loop of MemDS and auto-admin. All other loops are shards. */
     public static final String CONTROL_LOOP = "control";
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
-    /**
-     * How long a clean stop waits for the shards to resign.
-     */
+    /** How long a clean stop waits for the shards to resign. */
     private static final long STOP_MILLIS_MAX = 2_000;
 
     /** How long a node that is about to stop waits for others to lead. */
     private static final long HAND_OVER_MILLIS_MAX = 5_000;
 
-    /**
-     * How long a close waits for a failed node, which flushes its store meanwhile.
-     */
+    /** How long a close waits for a failed node, which flushes its store meanwhile. */
     private static final long FAILED_STOP_MILLIS_MAX = 30_000;
 
     private final NodePlan plan;
@@ -81,9 +78,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final AtomicBoolean ended = new AtomicBoolean();
     private volatile boolean started;
 
-    /**
-     * Opens when the parts have stopped, after a close or a failure.
-     */
+    /** Opens when the parts have stopped, after a close or a failure. */
     private final CountDownLatch partsStopped = new CountDownLatch(1);
 
     private final List<ShardRunner> shards = new ArrayList<>();
@@ -93,10 +88,12 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final Optional<FreeSpace> freeSpace;
 
     /**
-     * Opens the node's files, recovers their content, and creates its threads. Nothing is sent before {@link #start}.
+     * Opens the node's files, recovers their content, and creates its threads. Nothing is sent
+     * before {@link #start}.
      *
      * @param files are closed with the node
-     * @param threads returns the thread for the loop of a name; loops of several nodes may share one
+     * @param threads returns the thread for the loop of a name; loops of several nodes may share
+     *     one
      * @param onFailure is called once if the node fails
      */
     public NodeRuntime(
@@ -152,10 +149,13 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         storage.start();
         control.start();
         Map<Long, StorePosition> positions = storage.store().appliedPositions();
-        Optional<ReplicaDescriptor> system = files.hostReplicas() ? SystemReplica.of(plan) : Optional.empty();
+        Optional<ReplicaDescriptor> system =
+                files.hostReplicas() ? SystemReplica.of(plan) : Optional.empty();
         for (int i = 0; i < shards.size(); i++) {
             shards.get(i)
-                    .start(positions, i == GroupId.SYSTEM.shard(shards.size()) ? system : Optional.empty());
+                    .start(
+                            positions,
+                            i == GroupId.SYSTEM.shard(shards.size()) ? system : Optional.empty());
         }
     }
 
@@ -176,23 +176,21 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         return !ended.get();
     }
 
-    /**
-     * Returns the node's status, or empty if the node has stopped or does not answer in time.
-     */
+    /** Returns the node's status, or empty if the node has stopped or does not answer in time. */
     public Optional<NodeStatus> status() {
         return ended.get() ? Optional.empty() : statusQuery.status(NodeStatus::expiresItems);
     }
 
     /**
-     * Delivers a message to a role of this node, from any thread. A message that the role does not accept is dropped: it may come from any process that reaches the port, or from a later version.
+     * Delivers a message to a role of this node, from any thread. A message that the role does not
+     * accept is dropped: it may come from any process that reaches the port, or from a later
+     * version.
      */
     public void deliver(Envelope envelope) {
         deliver(envelope, 0);
     }
 
-    /**
-     * Delivers a message from another process, which took {@code wireBytes} on the connection.
-     */
+    /** Delivers a message from another process, which took {@code wireBytes} on the connection. */
     public void deliver(Envelope envelope, int wireBytes) {
         Address to = envelope.to();
         if (!envelope.message().isFor(to.role()) || bringsReplica(envelope.message())) {
@@ -213,32 +211,27 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    /**
-     * Returns whether the message would create a replica on a node that cannot keep its votes.
-     */
+    /** Returns whether the message would create a replica on a node that cannot keep its votes. */
     private boolean bringsReplica(Message message) {
         return !files.hostReplicas()
                 && (message instanceof Message.HostReplica
                         || message instanceof MembershipMessage.JoinGroup);
     }
 
-    /**
-     * Passes a new list of nodes to the roles. Any thread may call it.
-     */
+    /** Passes a new list of nodes to the roles. Any thread may call it. */
     public void know(NodeList nodes) {
         shards.forEach(shard -> shard.know(nodes.nodes()));
         control.know(nodes);
     }
 
-    /**
-     * Tells auto-admin that another node of this process has stopped.
-     */
+    /** Tells auto-admin that another node of this process has stopped. */
     void stopped(NodeId other) {
         control.stopped(other);
     }
 
     /**
-     * Returns the shard for a message. Senders need not know how groups are spread over shards: only messages between shards name one.
+     * Returns the shard for a message. Senders need not know how groups are spread over shards:
+     * only messages between shards name one.
      */
     private int shardFor(Envelope envelope) {
         GroupId group = envelope.message().addressee();
@@ -247,15 +240,15 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                 : Math.floorMod(envelope.to().instance(), shards.size());
     }
 
-    /**
-     * Tells the callback whether this node's MemDS knows which tables exist.
-     */
+    /** Tells the callback whether this node's MemDS knows which tables exist. */
     public void askMemDs(Consumer<Boolean> then) {
         control.askMemDs(then);
     }
 
     /**
-     * Returns the highest group id of which another node may have had a replica. It covers this node's present and former replicas and the tables in MemDS. The result is empty if the node does not answer in time.
+     * Returns the highest group id of which another node may have had a replica. It covers this
+     * node's present and former replicas and the tables in MemDS. The result is empty if the node
+     * does not answer in time.
      */
     public OptionalLong lastGroupNow() {
         return ended.get() ? OptionalLong.empty() : statusQuery.lastGroup();
@@ -265,15 +258,14 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         return shards.stream().mapToLong(ShardRunner::refusedCalls).sum();
     }
 
-    /**
-     * Returns the highest group id in the node's log at the time when it was opened.
-     */
+    /** Returns the highest group id in the node's log at the time when it was opened. */
     public long lastGroup() {
         return storage.lastGroup();
     }
 
     /**
-     * Returns whether this node's disk was replaced and it still lacks replicas that another node has. Call it before either node is started.
+     * Returns whether this node's disk was replaced and it still lacks replicas that another node
+     * has. Call it before either node is started.
      */
     public boolean lacksReplicasOf(NodeRuntime other) throws IOException {
         OptionalLong lost = files.lastGroupLost();
@@ -290,15 +282,14 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         return groups;
     }
 
-    /**
-     * Returns the latest known run of another node.
-     */
+    /** Returns the latest known run of another node. */
     public Optional<RunHistory> lastRunOf(NodeId peer) {
         return files.peerRuns().latest(new UUID(peer.high(), peer.low()));
     }
 
     /**
-     * Records the runs of a connecting node. Returns false if that node runs on an older copy of its directory, and so may have forgotten votes. It may wait for the disk.
+     * Records the runs of a connecting node. Returns false if that node runs on an older copy of
+     * its directory, and so may have forgotten votes. It may wait for the disk.
      */
     public boolean admit(NodeId peer, RunHistory runs) {
         try {
@@ -309,9 +300,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    /**
-     * Stops this node for good, because its directory is an older copy and may lack votes.
-     */
+    /** Stops this node for good, because its directory is an older copy and may lack votes. */
     public void forgetful(String reason) {
         try {
             files.markForgetful(reason);
@@ -446,7 +435,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     /**
-     * Hands the leaderships over to other nodes. Call it before the close if other nodes keep running.
+     * Hands the leaderships over to other nodes. Call it before the close if other nodes keep
+     * running.
      */
     public void handOver() {
         CountDownLatch handedOver = new CountDownLatch(shards.size());
@@ -456,9 +446,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    /**
-     * Gives up the node's leaderships, then stops it. Returns when its files are closed.
-     */
+    /** Gives up the node's leaderships, then stops it. Returns when its files are closed. */
     @Override
     public void close() {
         CountDownLatch resigned = new CountDownLatch(shards.size());
@@ -498,9 +486,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         }
     }
 
-    /**
-     * Stops all parts that use the files.
-     */
+    /** Stops all parts that use the files. */
     private void closeUsers() {
         storage.stopWaitingForRoom();
         shards.forEach(ShardRunner::close);

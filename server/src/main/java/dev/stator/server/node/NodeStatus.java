@@ -14,23 +14,25 @@ import java.util.stream.Collectors;
 /**
  * The state of a node at one moment, for metrics and health checks.
  *
- * @param tables the tables that the node's MemDS knows; those with a time to live have their partitions
+ * @param tables the tables that the node's MemDS knows; those with a time to live have their
+ *     partitions
  */
 public record NodeStatus(
-            String name,
-            List<ReplicaStatus> replicas,
-            List<TableDescriptor> tables,
-            long memDsQuestions,
-            ChangeLogStatus changes,
-            long backlogBytes,
-            long snapshotBytes,
-            Membership member) {
+        String name,
+        List<ReplicaStatus> replicas,
+        List<TableDescriptor> tables,
+        long memDsQuestions,
+        ChangeLogStatus changes,
+        long backlogBytes,
+        long snapshotBytes,
+        Membership member) {
     /** The state of the node as a whole, apart from its replicas. */
-    public record Membership(NodeId id, NodeUsage usage, GroupChanges changes, boolean hasReplacedDisk) {}
+    public record Membership(
+            NodeId id, NodeUsage usage, GroupChanges changes, boolean hasReplacedDisk) {}
 
-        public Set<GroupId> groups() {
-            return replicas.stream().map(ReplicaStatus::group).collect(Collectors.toSet());
-        }
+    public Set<GroupId> groups() {
+        return replicas.stream().map(ReplicaStatus::group).collect(Collectors.toSet());
+    }
 
     /** Returns whether a table has a time to live enabled. */
     public static boolean expiresItems(TableDescriptor table) {

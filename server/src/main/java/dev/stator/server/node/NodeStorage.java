@@ -1,7 +1,7 @@
 package dev.stator.server.node;
 
-import dev.stator.server.directory.NodeFiles;
 import dev.stator.core.store.StorePosition;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.ShardRunner;
@@ -35,10 +35,7 @@ import org.slf4j.Logger;
  */
 final class NodeStorage {
 
-
-    /**
-     * The number of threads that read and write snapshots.
-     */
+    /** The number of threads that read and write snapshots. */
     private static final int COPIERS = 2;
 
     /** How long a close waits for the readers, and then for the copiers. */
@@ -64,7 +61,13 @@ final class NodeStorage {
      * @param onFailure is called when a write or a sync fails
      * @param logger the node's logger, so that all lines about a node have one name
      */
-    NodeStorage(NodePlan plan, NodeFiles files, List<ShardRunner> shards, Consumer<Throwable> onFailure, Logger logger) throws IOException {
+    NodeStorage(
+            NodePlan plan,
+            NodeFiles files,
+            List<ShardRunner> shards,
+            Consumer<Throwable> onFailure,
+            Logger logger)
+            throws IOException {
         this.plan = plan;
         this.files = files;
         this.shards = shards;
@@ -106,7 +109,6 @@ final class NodeStorage {
                         Thread.ofPlatform().daemon().name(plan.name() + "-copy-", 0).factory());
     }
 
-
     private RecordLog openLog() throws IOException {
         if (files.areInMemory()) {
             return new UnkeptLog(plan.shards(), events);
@@ -117,14 +119,13 @@ final class NodeStorage {
         return new WalLoop(plan.name() + "-wal", opened, plan.shards(), events, onFailure);
     }
 
-
     private interface Opening<T> {
         T open() throws IOException;
     }
 
-
     /**
-     * Opens a part. On failure it closes the parts that are open already, so that the start can be retried.
+     * Opens a part. On failure it closes the parts that are open already, so that the start can be
+     * retried.
      */
     private static <T> T orClose(Opening<T> opening, Closeable... others) throws IOException {
         try {
@@ -141,16 +142,15 @@ final class NodeStorage {
         }
     }
 
-
     private void tellEndsOfFiles() {
         Map<Long, StorePosition> positions = store.appliedPositions();
         Map<Long, Long> keptLsns = changes.lastLsns();
         shards.forEach(shard -> shard.filesEndAt(positions, keptLsns));
     }
 
-
     /**
-     * Marks the files as initialized, and repairs an incomplete change log before the WAL's entries are added to it.
+     * Marks the files as initialized, and repairs an incomplete change log before the WAL's entries
+     * are added to it.
      */
     private ChangeLog completeFiles() throws IOException {
         files.markInitialized();
@@ -162,7 +162,6 @@ final class NodeStorage {
         }
         return changes;
     }
-
 
     private void reportRecovery(WalRecovery recovery) {
         recovery.tornTail()
@@ -231,7 +230,6 @@ final class NodeStorage {
         log.close();
         storeLoop.close();
     }
-
 
     private static boolean isTerminated(ExecutorService executor) {
         try {

@@ -6,16 +6,15 @@ import dev.stator.server.memory.MemoryBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
-     * Determines the memory budget at a start, and reports an invalid or insufficient one.
-     */
+/** Determines the memory budget at a start, and reports an invalid or insufficient one. */
 public final class ProcessMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessMemory.class);
 
     private ProcessMemory() {}
 
     /**
-     * @param hasStores false if the data is in the heap, so that no store uses the rest of the budget
+     * @param hasStores false if the data is in the heap, so that no store uses the rest of the
+     *     budget
      */
     public static MemoryBudget budget(int nodes, boolean hasStores) throws StartException {
         MemoryBudget budget;

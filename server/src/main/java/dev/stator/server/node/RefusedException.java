@@ -1,8 +1,8 @@
 package dev.stator.server.node;
 
 /**
-     * The reason why a node stops when its cluster refuses it. It is no bug, so it has no stack trace.
-     */
+ * The reason why a node stops when its cluster refuses it. It is no bug, so it has no stack trace.
+ */
 final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -5,33 +5,30 @@ import dev.stator.replication.GroupId;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.formation.Genesis;
 
-/**
-     * Chooses the number of shards of each node. {@code -Dstator.shards} overrides the choice.
-     */
+/** Chooses the number of shards of each node. {@code -Dstator.shards} overrides the choice. */
 public final class ShardCount {
     private static final String PROPERTY = "stator.shards";
 
-    /**
-     * A shard needs one thread in each of three nodes, and as many for HTTP, logs and stores.
-     */
+    /** A shard needs one thread in each of three nodes, and as many for HTTP, logs and stores. */
     private static final int PROCESSORS_OF_EMBEDDED_SHARD = 6;
 
     /**
-     * A shard needs its own thread, and three for HTTP, the connections between nodes, log and store.
+     * A shard needs its own thread, and three for HTTP, the connections between nodes, log and
+     * store.
      */
     private static final int PROCESSORS_OF_SHARD = 4;
 
     private ShardCount() {}
 
-    /**
-     * Throws an IllegalArgumentException if the property is not a valid number of shards.
-     */
+    /** Throws an IllegalArgumentException if the property is not a valid number of shards. */
     public static void checkProperty() {
         orElse(1);
     }
 
     /**
-     * Returns the largest number of shards that a node accepts for a new cluster. A node that holds the feature level back offers one, so that it can return to a version with one shard. A node without replicas accepts any number, because its shards are idle.
+     * Returns the largest number of shards that a node accepts for a new cluster. A node that holds
+     * the feature level back offers one, so that it can return to a version with one shard. A node
+     * without replicas accepts any number, because its shards are idle.
      */
     public static int offered(NodeConfig config, int processors) {
         if (config.featureLevel().orElse(FeatureLevel.HIGHEST) < FeatureLevel.SHARDS_CHOSEN) {
@@ -43,9 +40,7 @@ public final class ShardCount {
                         : GroupId.SHARDS_MAX);
     }
 
-    /**
-     * Returns the cluster's number of shards, which all nodes share whatever their machines.
-     */
+    /** Returns the cluster's number of shards, which all nodes share whatever their machines. */
     public static int ofNode(Genesis genesis) {
         return orElse(genesis.shards());
     }

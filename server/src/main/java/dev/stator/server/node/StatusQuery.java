@@ -28,14 +28,18 @@ final class StatusQuery {
     private final NodeStorage storage;
     private final boolean hasReplacedDisk;
 
-    StatusQuery(NodePlan plan, List<ShardRunner> shards, ControlRunner control, NodeStorage storage, boolean hasReplacedDisk) {
+    StatusQuery(
+            NodePlan plan,
+            List<ShardRunner> shards,
+            ControlRunner control,
+            NodeStorage storage,
+            boolean hasReplacedDisk) {
         this.plan = plan;
         this.shards = shards;
         this.control = control;
         this.storage = storage;
         this.hasReplacedDisk = hasReplacedDisk;
     }
-
 
     /**
      * Returns the status, or empty if a role does not answer in time.
@@ -85,6 +89,7 @@ final class StatusQuery {
                 status.get().tables().stream()
                         .flatMap(table -> table.allPartitions().stream())
                         .mapToLong(PartitionDescriptor::groupId);
-        return LongStream.concat(LongStream.of(storage.lastGroup()), LongStream.concat(own, known)).max();
+        return LongStream.concat(LongStream.of(storage.lastGroup()), LongStream.concat(own, known))
+                .max();
     }
 }

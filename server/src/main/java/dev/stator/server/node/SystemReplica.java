@@ -19,12 +19,14 @@ final class SystemReplica {
 
     /** Returns a node's replica, or empty if the node is not among the group's first members. */
     static Optional<ReplicaDescriptor> of(NodePlan plan) {
-        List<Member> members = NodeList.with(NodeRole.STORAGE, plan.founders()).stream()
-                .limit(MEMBERS)
-                .map(founder -> new Member(founder.node(), Member.Role.STORAGE))
-                .toList();
+        List<Member> members =
+                NodeList.with(NodeRole.STORAGE, plan.founders()).stream()
+                        .limit(MEMBERS)
+                        .map(founder -> new Member(founder.node(), Member.Role.STORAGE))
+                        .toList();
         return members.stream().anyMatch(member -> member.node().equals(plan.self()))
-                ? Optional.of(new ReplicaDescriptor(GroupId.SYSTEM, TABLE_ID, KeyRange.ALL, members))
+                ? Optional.of(
+                        new ReplicaDescriptor(GroupId.SYSTEM, TABLE_ID, KeyRange.ALL, members))
                 : Optional.empty();
     }
 }

@@ -21,21 +21,21 @@ final class WalReplay implements WalVisitor {
         return lastGroup;
     }
 
-        @Override
-        public void record(long groupId, boolean reset, byte[] payload) {
-            GroupId group = new GroupId(groupId);
-            if (ReplicaRecord.Ended.isKey(group)
-                    && ReplicaRecordCodec.decode(payload) instanceof ReplicaRecord.Ended ended) {
-                ended.groups().ranges().forEach(r -> lastGroup = Math.max(lastGroup, r.last()));
-                shards.forEach(shard -> shard.recover(group, payload));
-            } else {
-                lastGroup = Math.max(lastGroup, groupId);
-                shards.get(group.shard(shards.size())).recover(group, payload);
-            }
-        }
-
-        @Override
-        public void forgotten(long groupId) {
-            record(groupId, true, ReplicaRecordCodec.encode(new ReplicaRecord.Forgotten()));
+    @Override
+    public void record(long groupId, boolean reset, byte[] payload) {
+        GroupId group = new GroupId(groupId);
+        if (ReplicaRecord.Ended.isKey(group)
+                && ReplicaRecordCodec.decode(payload) instanceof ReplicaRecord.Ended ended) {
+            ended.groups().ranges().forEach(r -> lastGroup = Math.max(lastGroup, r.last()));
+            shards.forEach(shard -> shard.recover(group, payload));
+        } else {
+            lastGroup = Math.max(lastGroup, groupId);
+            shards.get(group.shard(shards.size())).recover(group, payload);
         }
     }
+
+    @Override
+    public void forgotten(long groupId) {
+        record(groupId, true, ReplicaRecordCodec.encode(new ReplicaRecord.Forgotten()));
+    }
+}

@@ -1,4 +1,7 @@
-/** Runs one node: wires its shards, storage, MemDS and auto-admin together, from the start to the stop. */
+/**
+ * Runs one node: wires its shards, storage, MemDS and auto-admin together, from the start to the
+ * stop.
+ */
 @NullMarked
 package dev.stator.server.node;
 

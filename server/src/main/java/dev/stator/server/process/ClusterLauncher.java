@@ -1,13 +1,13 @@
 package dev.stator.server.process;
 
-import dev.stator.server.embedded.EmbeddedCluster;
-import dev.stator.server.node.ShardCount;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.embedded.EmbeddedCluster;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
+import dev.stator.server.node.ShardCount;
 import dev.stator.server.runtime.SplitProperties;
 import dev.stator.server.runtime.StreamProperties;
 
@@ -25,9 +25,7 @@ public final class ClusterLauncher implements ServerLauncher {
         return new NodeProcess(config, Runtime.getRuntime().availableProcessors());
     }
 
-    /**
-     * Rejects invalid system properties before anything is opened.
-     */
+    /** Rejects invalid system properties before anything is opened. */
     private static void checkProperties() throws StartException {
         try {
             ShardCount.checkProperty();

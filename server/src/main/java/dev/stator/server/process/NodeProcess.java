@@ -1,23 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.join.ClusterEntry;
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.monitoring.Hearing;
-import dev.stator.server.join.Newcomers;
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.join.OwnEntry;
-import dev.stator.server.frontend.Routers;
-import dev.stator.server.monitoring.StoreMetrics;
-import dev.stator.server.join.ClusterJoin;
-import dev.stator.server.directory.DataDirectory;
-import dev.stator.server.launch.StartFailures;
-import dev.stator.server.monitoring.HealthWatch;
-import dev.stator.server.node.ProcessMemory;
-import dev.stator.server.monitoring.ProcessMetrics;
-import dev.stator.server.join.KnownNodes;
-import dev.stator.server.frontend.ClientListener;
-import dev.stator.server.join.NodeAddresses;
-import dev.stator.server.node.ShardCount;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -31,11 +13,29 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.frontend.ClientListener;
+import dev.stator.server.frontend.Routers;
+import dev.stator.server.join.ClusterEntry;
+import dev.stator.server.join.ClusterJoin;
+import dev.stator.server.join.KnownNodes;
+import dev.stator.server.join.Newcomers;
+import dev.stator.server.join.NodeAddresses;
+import dev.stator.server.join.OwnEntry;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.monitoring.HealthWatch;
+import dev.stator.server.monitoring.Hearing;
+import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.monitoring.StoreMetrics;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.node.ProcessMemory;
+import dev.stator.server.node.ShardCount;
 import dev.stator.server.rpc.AnnouncedLevels;
 import dev.stator.server.rpc.HelloSender;
 import dev.stator.server.rpc.RpcMetrics;
@@ -66,9 +66,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
-     * Runs this process as one node of a cluster, as {@code stator node} does.
-     */
+/** Runs this process as one node of a cluster, as {@code stator node} does. */
 final class NodeProcess implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
 
@@ -86,13 +84,12 @@ final class NodeProcess implements RunningServer {
     private final SilentNodes silentNodes =
             new SilentNodes(lost -> routers.ifPresent(all -> all.disconnected(lost)));
 
-    /**
-     * The started parts, which are closed in reverse order.
-     */
+    /** The started parts, which are closed in reverse order. */
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
     /**
-     * Holds the directory while its start can be undone: until another node may have heard of this run.
+     * Holds the directory while its start can be undone: until another node may have heard of this
+     * run.
      */
     private Optional<DataDirectory> restorable = Optional.empty();
 
@@ -289,9 +286,7 @@ final class NodeProcess implements RunningServer {
         }
     }
 
-    /**
-     * Passes a new list of nodes to all parts, or stops the process if this node was removed.
-     */
+    /** Passes a new list of nodes to all parts, or stops the process if this node was removed. */
     private void know(NodeList nodes, NodeId self, NodeAddresses addresses) {
         if (nodes.find(self).isEmpty()) {
             stop("the node was taken out of the cluster");
@@ -315,7 +310,8 @@ final class NodeProcess implements RunningServer {
     }
 
     /**
-     * Returns the feature level to offer. The configuration may hold it back, but not below the directory's level.
+     * Returns the feature level to offer. The configuration may hold it back, but not below the
+     * directory's level.
      */
     private int offeredLevel(NodeFiles files) {
         int held = config.featureLevel().orElse(FeatureLevel.HIGHEST);
@@ -347,7 +343,9 @@ final class NodeProcess implements RunningServer {
     }
 
     /**
-     * Adopts a higher feature level. The directory records it before anything of that level is written, and the other nodes hear of it before they get such a message. So a loop waits for the disk once for each level.
+     * Adopts a higher feature level. The directory records it before anything of that level is
+     * written, and the other nodes hear of it before they get such a message. So a loop waits for
+     * the disk once for each level.
      */
     private void raise(int level) {
         node.ifPresent(runtime -> runtime.raise(level));
@@ -367,16 +365,15 @@ final class NodeProcess implements RunningServer {
         }
     }
 
-    /**
-     * Handles a message from another node.
-     */
+    /** Handles a message from another node. */
     private void receive(Envelope envelope, int wireBytes) {
         silentNodes.heard(envelope.from().node());
         deliver(envelope, wireBytes);
     }
 
     /**
-     * Sends a router's message. If the receiver is silent, the router is told at once and can try another node.
+     * Sends a router's message. If the receiver is silent, the router is told at once and can try
+     * another node.
      */
     private void sendOfRouter(Envelope envelope, Transport transport) {
         if (silentNodes.isSilent(envelope.to().node())) {
@@ -400,9 +397,7 @@ final class NodeProcess implements RunningServer {
             routers.ifPresent(all -> all.undelivered(envelope));
         }
 
-        /**
-     * Answers a request that an older node cannot read, on behalf of that node.
-     */
+        /** Answers a request that an older node cannot read, on behalf of that node. */
         @Override
         public void notUnderstood(Envelope envelope) {
             if (envelope.message() instanceof AdminCall(long callId, var request)) {
@@ -467,7 +462,9 @@ final class NodeProcess implements RunningServer {
             try {
                 parts.pop().close();
             } catch (
-                    Exception e) { // AutoCloseable declares Exception. The remaining parts are closed all the same.
+                    Exception
+                            e) { // AutoCloseable declares Exception. The remaining parts are closed
+                                 // all the same.
                 LOG.warn("a part did not close in good order: {}", e.toString());
             }
         }

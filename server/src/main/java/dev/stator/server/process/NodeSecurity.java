@@ -13,14 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
-     * Holds a node's certificate for connections to other nodes, if it has one. It reloads the files when they change, and warns in the log before the certificate expires.
-     */
+ * Holds a node's certificate for connections to other nodes, if it has one. It reloads the files
+ * when they change, and warns in the log before the certificate expires.
+ */
 final class NodeSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
-    /**
-     * The log warns once a day during this many days before the expiry.
-     */
+    /** The log warns once a day during this many days before the expiry. */
     static final int DAYS_TOLD = 30;
 
     private static final Duration TELL_EVERY = Duration.ofDays(1);
@@ -33,9 +32,7 @@ final class NodeSecurity implements AutoCloseable {
         this.stop = stop;
     }
 
-    /**
-     * Reads the files. Throws a ConfigException if they are invalid.
-     */
+    /** Reads the files. Throws a ConfigException if they are invalid. */
     static NodeSecurity start(NodeConfig config) {
         Optional<RpcTlsConfig> configured = config.rpcTls();
         if (configured.isEmpty()) {

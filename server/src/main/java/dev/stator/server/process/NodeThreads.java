@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
-     * Assigns threads to the loops of one node of a cluster. Half of the processors are left to the WAL, the store and the garbage collector.
-     *
-     * <p>If the other half is one processor, the thread of the connections between nodes also runs HTTP, the shards and the control loop. Several threads would only take turns there, and waking each other would cost a third of the time of a write.
-     */
+ * Assigns threads to the loops of one node of a cluster. Half of the processors are left to the
+ * WAL, the store and the garbage collector.
+ *
+ * <p>If the other half is one processor, the thread of the connections between nodes also runs
+ * HTTP, the shards and the control loop. Several threads would only take turns there, and waking
+ * each other would cost a third of the time of a write.
+ */
 final class NodeThreads implements AutoCloseable {
     private static final long CLOSE_MILLIS_MAX = 2_000;
 
@@ -34,23 +37,17 @@ final class NodeThreads implements AutoCloseable {
         return processorsOfLoops == 1;
     }
 
-    /**
-     * Returns the thread of the connections between nodes.
-     */
+    /** Returns the thread of the connections between nodes. */
     MultiThreadIoEventLoopGroup rpc() {
         return rpc;
     }
 
-    /**
-     * Returns the thread that HTTP shares, or empty if HTTP gets threads of its own.
-     */
+    /** Returns the thread that HTTP shares, or empty if HTTP gets threads of its own. */
     Optional<MultiThreadIoEventLoopGroup> http() {
         return isOne() ? Optional.of(rpc) : Optional.empty();
     }
 
-    /**
-     * Returns a function from the name of a {@link NodeRuntime}'s loop to its thread.
-     */
+    /** Returns a function from the name of a {@link NodeRuntime}'s loop to its thread. */
     Function<String, LoopHost> ofLoops() {
         if (isOne()) {
             LoopHost only = new SocketLoopHost(rpc.next());

@@ -1,7 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.frontend.Routers;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesResponse;
 import dev.stator.core.operations.api.Operation;
@@ -9,20 +7,23 @@ import dev.stator.core.routing.Router;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.frontend.Routers;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
+import dev.stator.server.node.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
 
 /**
-     * Handles a node's HTTP requests according to its roles. Only a router serves clients. Every node answers readiness probes, and is ready under these conditions:
-     *
-     * <pre>
-     * router          a quorum has the list of tables, and a MemDS node answers
-     * else memds      its MemDS knows which tables there are
-     * storage, log    a quorum has the list of tables
-     * </pre>
-     */
+ * Handles a node's HTTP requests according to its roles. Only a router serves clients. Every node
+ * answers readiness probes, and is ready under these conditions:
+ *
+ * <pre>
+ * router          a quorum has the list of tables, and a MemDS node answers
+ * else memds      its MemDS knows which tables there are
+ * storage, log    a quorum has the list of tables
+ * </pre>
+ */
 record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements ApiHandler {
     private static final ApiResponse READY = new ListTablesResponse(List.of(), Optional.empty());
     private static final ApiError NOT_READY =
@@ -49,7 +50,8 @@ record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements
             routers.askMemDs(
                     call,
                     knows -> {
-                        if (knows) { // This callback runs inside the router, which must not be re-entered.
+                        if (knows) { // This callback runs inside the router, which must not be
+                                     // re-entered.
                             call.eventLoop().execute(() -> routers.handle(call));
                         } else {
                             call.fail(NOT_READY);

@@ -1,7 +1,5 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.process.ClusterLauncher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,8 @@ import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.launch.RunningServer;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.process.ClusterLauncher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.node.LocalTransport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.memory.MemoryBudget;
+import dev.stator.server.node.LocalTransport;
 import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;
@@ -15,9 +15,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 class EmbeddedNodesTest {
-    /**
-     * The nodes record the level before they write anything.
-     */
+    /** The nodes record the level before they write anything. */
     @Test
     void theDirectoriesSayFromTheStartThatTheyAreOfTheNewestLevel() throws Exception {
         ZoneDirectories zones = new ZoneDirectories(new DataLocation.InMemory());

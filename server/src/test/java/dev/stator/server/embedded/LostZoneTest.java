@@ -1,9 +1,5 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.process.ClusterLauncher;
-import dev.stator.server.launch.DirectoryContent;
 import static dev.stator.server.launch.ApiCalls.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,10 +12,14 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.DirectoryContent;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.process.ClusterLauncher;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
@@ -44,8 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
-     * A start returns only when a quorum of the system group serves, so a successful start proves it.
-     */
+ * A start returns only when a quorum of the system group serves, so a successful start proves it.
+ */
 class LostZoneTest {
     private static final int ITEMS = 20;
 

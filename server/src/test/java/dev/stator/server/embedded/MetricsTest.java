@@ -1,6 +1,5 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.process.ClusterLauncher;
 import static dev.stator.server.launch.ApiCalls.call;
 import static dev.stator.server.launch.ApiCalls.uri;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.launch.RunningServer;
+import dev.stator.server.process.ClusterLauncher;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;

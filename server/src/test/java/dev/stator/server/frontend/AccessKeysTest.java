@@ -1,9 +1,9 @@
 package dev.stator.server.frontend;
 
-import dev.stator.server.config.FileWatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.config.CredentialsFile;
+import dev.stator.server.config.FileWatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

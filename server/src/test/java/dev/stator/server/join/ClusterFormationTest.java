@@ -1,9 +1,5 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.process.ClusterLauncher;
-import dev.stator.server.directory.DataDirectory;
-import dev.stator.server.launch.FreePorts;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.replication.NodeId;
@@ -11,8 +7,12 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.FreePorts;
 import dev.stator.server.launch.StartException;
+import dev.stator.server.process.ClusterLauncher;
 import dev.stator.storage.disk.DurableFile;
 import java.nio.file.Path;
 import java.util.ArrayList;

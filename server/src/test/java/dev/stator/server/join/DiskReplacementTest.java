@@ -1,7 +1,5 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,8 @@ import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.DiskQuestion;
 import dev.stator.server.formation.DiskQuestion.Tell;
 import dev.stator.server.formation.Genesis;
@@ -109,7 +109,8 @@ class DiskReplacementTest {
     }
 
     /**
-     * Answers as a node of a cluster whose nodes can change. The control plane returns the given list.
+     * Answers as a node of a cluster whose nodes can change. The control plane returns the given
+     * list.
      */
     private void answer(Tell tell, RpcServer empty, Supplier<NodeList> list) throws IOException {
         HelloSender sender = new HelloSender(group, Optional.empty());

@@ -8,9 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 
-/**
-     * Calls the API without an SDK. In the request texts, ' stands for ".
-     */
+/** Calls the API without an SDK. In the request texts, ' stands for ". */
 public final class ApiCalls {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -26,9 +24,7 @@ public final class ApiCalls {
         return send(server, "DynamoDB_20120810." + operation, body);
     }
 
-    /**
-     * Calls an operation for operators, and returns the body of the answer.
-     */
+    /** Calls an operation for operators, and returns the body of the answer. */
     public static String administer(RunningServer server, String operation, String body)
             throws IOException, InterruptedException {
         return send(server, "StatorAdmin_20261221." + operation, body);

@@ -8,15 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
-     * Summarizes the content of a directory for comparisons.
-     */
+/** Summarizes the content of a directory for comparisons. */
 public final class DirectoryContent {
     private DirectoryContent() {}
 
-    /**
-     * Returns a digest of every file by its path. The map is empty if the directory is missing.
-     */
+    /** Returns a digest of every file by its path. The map is empty if the directory is missing. */
     public static Map<Path, String> of(Path directory) throws IOException {
         Map<Path, String> content = new TreeMap<>();
         if (Files.exists(directory)) {

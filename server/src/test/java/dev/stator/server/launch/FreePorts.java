@@ -7,8 +7,10 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
-     * Finds loopback ports for servers that must know each other's ports before they listen. They lie outside the ephemeral range, where an outgoing connection of one server could take the port of another.
-     */
+ * Finds loopback ports for servers that must know each other's ports before they listen. They lie
+ * outside the ephemeral range, where an outgoing connection of one server could take the port of
+ * another.
+ */
 public final class FreePorts {
     private static final int FIRST = 20_000;
     private static final int COUNT = 10_000;

@@ -1,7 +1,5 @@
 package dev.stator.server.node;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -34,6 +32,8 @@ import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
 import dev.stator.replication.Timing;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.NodePlan;
@@ -70,17 +70,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
-     * Tests one node of three, while the other two are silent.
-     */
+/** Tests one node of three, while the other two are silent. */
 class NodeRuntimeTest {
     private static final MemoryBudget MEMORY = new MemoryBudget(4L << 30, 2L << 30, 1);
     private static final Address ROUTER = new Address(new NodeId(0, 9), Address.Role.ROUTER, 0);
     private static final long WAIT_SECONDS_MAX = 30;
 
-    /**
-     * This is a little longer than a close waits for the shards to resign.
-     */
+    /** This is a little longer than a close waits for the shards to resign. */
     private static final long RESIGNATION_MILLIS_MAX = 2_500;
 
     private final BlockingQueue<Envelope> toRouter = new LinkedBlockingQueue<>();
@@ -145,9 +141,7 @@ class NodeRuntimeTest {
         assertThat(failures).isEmpty();
     }
 
-    /**
-     * Such a node would forget its votes when its process ends.
-     */
+    /** Such a node would forget its votes when its process ends. */
     @Test
     void aNodeThatHostsNoReplicasTakesNone(@TempDir Path directory) throws IOException {
         NodeFiles files = NodeFiles.open(DataDirectory.lock(directory), false);
@@ -210,9 +204,7 @@ class NodeRuntimeTest {
                 .toList();
     }
 
-    /**
-     * Waits until all that the shard has written is durable.
-     */
+    /** Waits until all that the shard has written is durable. */
     private void awaitLog(long callId) throws InterruptedException {
         GroupId none = new GroupId(1_000);
         awaitAnswer(
@@ -254,9 +246,7 @@ class NodeRuntimeTest {
         node.deliver(new Envelope(ROUTER, to, message));
     }
 
-    /**
-     * Retries, because messages are lost while the node starts.
-     */
+    /** Retries, because messages are lost while the node starts. */
     private void awaitAnswer(Runnable question, Predicate<Message> answer)
             throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);

@@ -1,7 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.launch.FreePorts;
-import dev.stator.server.launch.ApiCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +10,8 @@ import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeFlags;
+import dev.stator.server.launch.ApiCalls;
+import dev.stator.server.launch.FreePorts;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import java.io.IOException;
@@ -109,9 +109,7 @@ class NodesWithRolesTest {
         return ApiCalls.administer(server("a-front"), operation, body);
     }
 
-    /**
-     * Returns the configuration with another role for one node.
-     */
+    /** Returns the configuration with another role for one node. */
     private NodeConfig changed(Path file, String name, NodeRole role) throws IOException {
         Path changed =
                 Files.writeString(

@@ -1,10 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.directory.NodeFiles;
-import dev.stator.server.directory.DataDirectory;
-import dev.stator.server.launch.FreePorts;
-import dev.stator.server.launch.DirectoryContent;
-import dev.stator.server.launch.ApiCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +9,12 @@ import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeFlags;
+import dev.stator.server.directory.DataDirectory;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.formation.Genesis;
+import dev.stator.server.launch.ApiCalls;
+import dev.stator.server.launch.DirectoryContent;
+import dev.stator.server.launch.FreePorts;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
@@ -71,8 +71,9 @@ class OperatorSlipsTest {
         boolean addsZone;
 
         /**
-     * Returns the correct start of a founder, or that of a new node in the zone of its first letter.
-     */
+         * Returns the correct start of a founder, or that of a new node in the zone of its first
+         * letter.
+         */
         Start(String name) throws IOException {
             this.name = name;
             zone = name.substring(0, 1);
@@ -81,8 +82,9 @@ class OperatorSlipsTest {
         }
 
         /**
-     * Moves the start to another host: it gets another port, and a directory that does not exist.
-     */
+         * Moves the start to another host: it gets another port, and a directory that does not
+         * exist.
+         */
         Start elsewhere() throws IOException {
             rpcPort = FreePorts.next();
             directory = root.resolve("host-" + ++directories).resolve("data");
@@ -245,7 +247,8 @@ class OperatorSlipsTest {
         swapped.zone = "b";
         assertThat(swapped.refusal()).contains("is in zone c, not in zone b");
 
-        NodeFiles.open(root.resolve("c1")).close(); // A start that is killed early leaves this state.
+        NodeFiles.open(root.resolve("c1"))
+                .close(); // A start that is killed early leaves this state.
         new Start("c1").with(EmptyDirectory.IS_REFILLED).succeeds();
         assertThat(root.resolve("c1").resolve("replacement")).exists();
         await().atMost(PATIENCE).until(() -> levelOf("c1") >= FeatureLevel.START_INQUIRY);

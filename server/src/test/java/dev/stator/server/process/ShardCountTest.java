@@ -1,8 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.node.ShardCount;
-import dev.stator.server.launch.FreePorts;
-import dev.stator.server.launch.ApiCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +7,9 @@ import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeFlags;
+import dev.stator.server.launch.ApiCalls;
+import dev.stator.server.launch.FreePorts;
+import dev.stator.server.node.ShardCount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

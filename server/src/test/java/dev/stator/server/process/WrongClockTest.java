@@ -1,7 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.launch.FreePorts;
-import dev.stator.server.launch.ApiCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.NodeFlags;
+import dev.stator.server.launch.ApiCalls;
+import dev.stator.server.launch.FreePorts;
 import dev.stator.server.rpc.WallClocks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,9 +78,7 @@ class WrongClockTest {
         return ApiCalls.call(running.getLast(), operation, body);
     }
 
-    /**
-     * Returns the leader of each group, or an empty name for a group without one.
-     */
+    /** Returns the leader of each group, or an empty name for a group without one. */
     private List<String> leaders() throws IOException, InterruptedException {
         return LEADER.matcher(ApiCalls.administer(running.getFirst(), "ListGroups", "{}"))
                 .results()

@@ -100,7 +100,8 @@ public final class LevelChecker implements ShardWatch {
                     MetadataMessage.RoutesCompared _,
                     SnapshotMessage.SnapshotRefused _ ->
                     6;
-            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.DescribeStreamShards _) -> 6;
+            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.DescribeStreamShards _) ->
+                    6;
             case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.ReplaceNode _) -> 5;
             case Message.Replication(var _, GroupMessage.HandedOver _) -> 5;
             case MetadataMessage.PushNodes _, MetadataMessage.ProgressTold _ -> 4;

@@ -177,7 +177,8 @@ public final class SplitCoordinator {
                                         version,
                                         record.definition(),
                                         record.streams().stream()
-                                                .flatMap(stream -> stream.openStreamShard(place).stream())
+                                                .flatMap(stream ->
+                                                        stream.openStreamShard(place).stream())
                                                 .findAny()));
         context.routes()
                 .find(split.parent())

@@ -113,7 +113,8 @@ public final class BatchMember implements OperationContext {
             PartitionRequest.ReadChanges request,
             boolean exact,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
-        batch.readStreamShard(partition, request, exact, outcome -> step(() -> then.accept(outcome)));
+        batch.readStreamShard(
+                partition, request, exact, outcome -> step(() -> then.accept(outcome)));
     }
 
     @Override

@@ -83,7 +83,8 @@ class StreamResourceTaskTest {
     }
 
     private AdminResponse shardsOf(StreamName stream) {
-        return world.ask(new AdminRequest.DescribeStreamShards(ACCOUNT, stream, StreamShardChoice.NONE));
+        return world.ask(
+                new AdminRequest.DescribeStreamShards(ACCOUNT, stream, StreamShardChoice.NONE));
     }
 
     private void changeLeader() {
