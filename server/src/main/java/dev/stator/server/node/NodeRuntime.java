@@ -83,6 +83,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     private final List<ShardRunner> shards = new ArrayList<>();
     private final ControlRunner control;
+    private final NodeStorage.Stores stores;
     private final NodeStorage storage;
     private final StatusQuery statusQuery;
     private final Optional<FreeSpace> freeSpace;
@@ -117,7 +118,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         files.lastGroupLost()
                 .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
         boolean hasReplacedDisk = files.lastGroupLost().isPresent();
-        this.storage = new NodeStorage(plan, files, shards, this::fail, LOG);
+        this.stores = NodeStorage.Stores.open(plan, files, LOG);
+        this.storage = new NodeStorage(plan, files, stores, shards, this::fail, LOG);
         this.control =
                 new ControlRunner(
                         plan,
@@ -148,7 +150,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         started = true;
         storage.start();
         control.start();
-        Map<Long, StorePosition> positions = storage.store().appliedPositions();
+        Map<Long, StorePosition> positions = stores.store().appliedPositions();
         Optional<ReplicaDescriptor> system =
                 files.hostReplicas() ? SystemReplica.of(plan) : Optional.empty();
         for (int i = 0; i < shards.size(); i++) {
@@ -373,7 +375,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     @Override
     public PartitionStore store() {
-        return storage.store();
+        return stores.store();
     }
 
     @Override
@@ -383,7 +385,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     @Override
     public ChangeLog changes() {
-        return storage.changes();
+        return stores.changes();
     }
 
     @Override

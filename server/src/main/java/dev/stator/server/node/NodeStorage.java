@@ -57,13 +57,29 @@ final class NodeStorage {
     private final StoreReaders readers;
     private final ExecutorService copiers;
 
+    /** The store and the change log. They are opened first, because recovering shards use them. */
+    record Stores(PartitionStore store, ChangeLog changes) {
+        static Stores open(NodePlan plan, NodeFiles files, Logger logger) throws IOException {
+            PartitionStore store = files.openStore(plan.memory());
+            ChangeLog changes =
+                    orClose(
+                            () ->
+                                    files.openChanges(
+                                            loss -> logger.error("{}: {}", plan.name(), loss)),
+                            store::close);
+            return new Stores(store, changes);
+        }
+    }
+
     /**
+     * @param stores are closed with this object, or when its opening fails
      * @param onFailure is called when a write or a sync fails
      * @param logger the node's logger, so that all lines about a node have one name
      */
     NodeStorage(
             NodePlan plan,
             NodeFiles files,
+            Stores stores,
             List<ShardRunner> shards,
             Consumer<Throwable> onFailure,
             Logger logger)
@@ -75,11 +91,8 @@ final class NodeStorage {
         this.logger = logger;
         this.replay = new WalReplay(shards);
         this.events = new StorageEvents(shards, files.freeSpace());
-        this.store = files.openStore(plan.memory());
-        this.changes =
-                orClose(
-                        () -> files.openChanges(loss -> logger.error("{}: {}", plan.name(), loss)),
-                        store::close);
+        this.store = stores.store();
+        this.changes = stores.changes();
         this.log = orClose(this::openLog, changes::close, store::close);
         orClose(this::completeFiles, changes::close, store::close, log);
         this.backlog =
@@ -191,10 +204,6 @@ final class NodeStorage {
 
     StoreLoop storeLoop() {
         return storeLoop;
-    }
-
-    PartitionStore store() {
-        return store;
     }
 
     Backlog backlog() {
