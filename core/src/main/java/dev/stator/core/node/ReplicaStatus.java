@@ -22,7 +22,8 @@ import java.util.SequencedMap;
  * @param leaderBallot NONE where it knows no leader
  * @param configuration the members, as far as it knows
  * @param whole it has its items; else they are on their way from the leader
- * @param damaged it knows of damage in its items that is not repaired yet
+ * @param damaged it knows of damage in its items that is not repaired yet, or its store is being
+ *     salvaged
  * @param indexLags how far each global secondary index is behind this partition, by the identity of
  *     the index; known where it leads
  * @param expired known where it leads
@@ -88,7 +89,7 @@ public record ReplicaStatus(
                 group.configuration(),
                 replica.stopped(),
                 replica.isUsable(),
-                replica.storage().isDamaged(),
+                replica.storage().mayBeDamaged(),
                 replica.indexes().lags(),
                 replica.partition().expiredItems(),
                 replica.partition().timestampsAheadMillis(),

@@ -137,6 +137,11 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         return shard.snapshots().repairs().isDamaged(replica);
     }
 
+    /** Until a salvage ends, nobody knows which replicas of the store have lost keys. */
+    boolean mayBeDamaged() {
+        return isDamaged() || (replica.isUsable() && shard.port().storeIsBeingSalvaged());
+    }
+
     SplitMessage.Verdict heat() {
         return heat.verdict(shard.port().splitLimits(), shard.nowNanos());
     }

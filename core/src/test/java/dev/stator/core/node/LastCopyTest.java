@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ReplicaReport;
 import dev.stator.replication.Invariants;
 import java.util.List;
 import java.util.function.Consumer;
@@ -113,6 +114,16 @@ class LastCopyTest {
         assertThat(group.counts).containsKey("over items");
         assertThat(lagging.store.present.position).isEqualTo(before);
         group.check(lagging);
+    }
+
+    /** A compaction has met the damage, and no read. Without room the salvage never ends. */
+    @Test
+    void noReplicaIsReportedWholeWhileItsStoreIsSalvaged() {
+        ModelNode node = new ModelGroup(1, FeatureLevel.HIGHEST).nodes.get(2);
+        node.isBeingSalvaged = true;
+        assertThat(node.status().orElseThrow().content()).isEqualTo(ReplicaReport.Content.DAMAGED);
+        node.isBeingSalvaged = false;
+        assertThat(node.status().orElseThrow().content()).isEqualTo(ReplicaReport.Content.WHOLE);
     }
 
     @Test

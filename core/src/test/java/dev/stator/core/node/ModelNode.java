@@ -29,6 +29,8 @@ final class ModelNode implements ShardPort {
     /** The store fails at its damage, and cannot tell where that is. */
     boolean hidesDamage;
 
+    boolean isBeingSalvaged;
+
     private final ModelGroup group;
     private final List<byte[]> log = new ArrayList<>();
     private @Nullable StorageShard shard;
@@ -166,6 +168,11 @@ final class ModelNode implements ShardPort {
             running.onStoreFlushed(Map.of(ModelGroup.ID.value(), lsn), group.nowNanos);
             then.run();
         });
+    }
+
+    @Override
+    public boolean storeIsBeingSalvaged() {
+        return isBeingSalvaged;
     }
 
     @Override
