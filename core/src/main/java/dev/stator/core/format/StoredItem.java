@@ -99,6 +99,16 @@ public final class StoredItem {
         return stored;
     }
 
+    /**
+     * Stands for a value that {@link #parse} has refused. Its timestamp and size are zero, and
+     * {@link #item} fails as the parsing did.
+     */
+    public static StoredItem unparsed(StoreValue value) {
+        StoredItem stored = new StoredItem(0, 0);
+        stored.value = value;
+        return stored;
+    }
+
     /** Of the write that made the item what it is, in microseconds since 1970. */
     public long timestampMicros() {
         return timestampMicros;
@@ -140,7 +150,8 @@ public final class StoredItem {
 
     private Item decode() {
         StoreValue from = value();
-        BinaryReader reader = new BinaryReader(from.array(), itemAt, from.to() - CHECKSUM_BYTES);
+        int at = itemAt == 0 ? parse(from).itemAt : itemAt;
+        BinaryReader reader = new BinaryReader(from.array(), at, from.to() - CHECKSUM_BYTES);
         Item decoded = ItemCodec.readItem(reader);
         reader.expectEnd();
         return decoded;

@@ -10,6 +10,7 @@ import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
 import dev.stator.model.capacity.IndexEntry;
+import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.SecondaryIndex;
@@ -195,8 +196,20 @@ final class TableRules {
             boolean expired) {
         byte[] command = command(change, before, after, effect);
         return tracking.isNeeded()
-                ? tracking.command(command, itemOf(before), itemOf(after), expired)
+                ? tracking.command(command, trackedOf(before), itemOf(after), expired)
                 : command;
+    }
+
+    /** Expiry can do without an item that cannot be decoded: it drops outdated times by itself. */
+    private @Nullable Item trackedOf(@Nullable StoredItem before) {
+        try {
+            return itemOf(before);
+        } catch (MalformedEncodingException e) {
+            if (tracking.viewType() != null) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     /** Whether the time to live of an item has passed. */

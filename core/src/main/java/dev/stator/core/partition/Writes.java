@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
@@ -157,9 +158,8 @@ final class Writes {
         try {
             queue.read(value == null ? null : StoredItem.parse(value));
         } catch (MalformedEncodingException e) {
-            reportCorrupt(queue, e);
-            refuse(queue, Refusals.UNDECODABLE);
-            return;
+            // A write that does not look into the item can replace it.
+            queue.read(StoredItem.unparsed(Objects.requireNonNull(value)));
         }
         KeyQueue.Waiting next = queue.nextWaiting();
         while (next != null) {
@@ -247,9 +247,13 @@ final class Writes {
     }
 
     private void prepare(KeyQueue queue, Caller caller, Prepare prepare) {
+        StoredItem before = queue.image();
+        if (before != null) {
+            before.item(); // The commit may need the attributes, and must not fail.
+        }
         Served refusal = prepared.conflictOfWrite(prepare.key(), host.wallClockMillis());
         if (refusal == null) {
-            refusal = timestamps.refusal(prepare.mark().timestampMicros(), queue.image());
+            refusal = timestamps.refusal(prepare.mark().timestampMicros(), before);
         }
         if (refusal != null) {
             answerUnchanged(queue, caller, refusal);

@@ -54,7 +54,7 @@ class PartitionFaultsTest extends PartitionFixture {
         host.completeReads();
         assertThat(leader.answer(first)).isEqualTo(Refusals.UNDECODABLE);
         assertThat(leader.answer(second)).isEqualTo(Refusals.UNDECODABLE);
-        assertThat(host.corruptions).hasSize(1);
+        assertThat(host.corruptions).hasSize(2);
     }
 
     @Test
