@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * store                        in use
  * store.salvaging              a copy that is not complete; a start deletes it
  * store.salvaged               a complete copy; a start puts it in the place of the store
- * store.damaged, .damaged-2 …  damaged stores, kept until every replica is whole
+ * store.damaged, .damaged-1 …  damaged stores, kept until every replica is whole
  * store.gone                   one of those that is being deleted
  * </pre>
  */
@@ -55,16 +55,25 @@ record StoreDirectories(Path store) {
         move(salvaging(), salvaged());
     }
 
-    /** Puts the complete copy in the place of the store, which is closed; returns where that is. */
+    /**
+     * Puts the complete copy in the place of the store, which is closed; returns where that is.
+     *
+     * <p>The name without a number stays free. A version that knows no {@link Holes} moves the copy
+     * there, and would delete it if the name were taken.
+     */
     Path replaceStore() throws IOException {
-        Path aside = setAside();
+        Path aside = setAside(beside(ASIDE + "-1"));
         move(salvaged(), store);
         return aside;
     }
 
-    /** Nothing that was set aside before is deleted: it may hold other rows. */
     Path setAside() throws IOException {
-        Path aside = beside(ASIDE);
+        return setAside(beside(ASIDE));
+    }
+
+    /** Nothing that was set aside before is deleted: it may hold other rows. */
+    private Path setAside(Path firstChoice) throws IOException {
+        Path aside = firstChoice;
         for (int number = 2; Files.exists(aside); number++) {
             aside = beside(ASIDE + "-" + number);
         }

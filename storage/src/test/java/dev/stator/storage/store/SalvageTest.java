@@ -150,7 +150,7 @@ class SalvageTest {
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             salvage(store);
             store.whole();
-            assertThat(directory.resolveSibling("store.damaged")).isNotEmptyDirectory();
+            assertThat(directory.resolveSibling("store.damaged-1")).isNotEmptyDirectory();
 
             RangeDelete hole = new RangeDelete(store.damage().ranges().getFirst());
             store.write(List.of(new StoreBatch(GROUP, lsn, List.of(put(5)), List.of(hole))));
@@ -160,6 +160,17 @@ class SalvageTest {
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             assertThat(lostRows(store)).isEmpty();
         }
+    }
+
+    /** A version that knows no holes deletes such a store where it finds that name taken. */
+    @Test
+    void aSalvageLeavesTheNameFreeUnderWhichEarlierVersionsSetAStoreAside() throws IOException {
+        Path directory = filled("a");
+        flip(directory, 5);
+        try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
+            salvage(store);
+        }
+        assertThat(directory.resolveSibling("store.damaged")).doesNotExist();
     }
 
     /** Else neither could tell the other that there is no row between the two. */
