@@ -3,6 +3,8 @@ package dev.stator.storage.changelog;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Where a file has the blocks of each group: {@value #BLOCK_BYTES} bytes of memory for a block,
@@ -87,6 +89,17 @@ final class BlockIndex {
     /** Whether the next block is of another group. */
     boolean isLastOfGroup(int number) {
         return number + 1 == size() || group(number + 1) != group(number);
+    }
+
+    /** Where the blocks of each group end. */
+    SortedMap<Long, Long> lastLsns() {
+        SortedMap<Long, Long> lsns = new TreeMap<>();
+        for (int i = 0; i < size(); i++) {
+            if (isLastOfGroup(i)) {
+                lsns.put(group(i), block(i).lastLsn());
+            }
+        }
+        return lsns;
     }
 
     /** The number of the group's first block that reaches beyond an LSN, or -1. */

@@ -1,6 +1,7 @@
 package dev.stator.storage.changelog;
 
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.changelog.BlockIndex.Block;
 import dev.stator.storage.changelog.SectionWriter.Section;
@@ -125,12 +126,7 @@ public final class ChangeLog implements AutoCloseable {
             }
         }
         for (ChangeFile file : files.all()) {
-            BlockIndex index = file.index();
-            for (int i = 0; i < index.size(); i++) {
-                if (index.isLastOfGroup(i)) {
-                    given.restore(index.group(i), index.block(i).lastLsn());
-                }
-            }
+            file.index().lastLsns().forEach(given::restore);
         }
     }
 
@@ -377,6 +373,11 @@ public final class ChangeLog implements AutoCloseable {
             sealed = merge(file, source, target, name);
             target.sync();
         }
+        Invariants.check(
+                sealed.index().lastLsns().equals(file.index().lastLsns()),
+                "a sealed file has each group as far as the file that it replaces",
+                name,
+                file.name());
         files.finish(name);
         files.put(sealed);
         if (!file.name().sealed()) {
@@ -422,7 +423,7 @@ public final class ChangeLog implements AutoCloseable {
                 if (groupsEndingIn(file).stream().anyMatch(hosted::test)) {
                     last.add(file); // After the others, whose room the marks may need.
                 } else {
-                    delete(file);
+                    delete(file, hosted);
                 }
             }
             for (ChangeFile file : last) {
@@ -434,7 +435,7 @@ public final class ChangeLog implements AutoCloseable {
                 flush();
             }
             for (ChangeFile file : last) {
-                delete(file);
+                delete(file, hosted);
             }
         } catch (IOException e) {
             throw fail(e);
@@ -480,8 +481,13 @@ public final class ChangeLog implements AutoCloseable {
         return groups;
     }
 
-    private void delete(ChangeFile file) throws IOException {
+    private void delete(ChangeFile file, LongPredicate hosted) throws IOException {
         List<Long> gone = groupsEndingIn(file);
+        Invariants.check(
+                gone.stream().noneMatch(hosted::test),
+                "no file is deleted that alone has the last LSN of a hosted group",
+                file.name(),
+                gone);
         files.delete(file);
         gone.forEach(given::forget);
     }
@@ -495,7 +501,7 @@ public final class ChangeLog implements AutoCloseable {
             if (!file.name().sealed()) {
                 endNewest();
             }
-            delete(file);
+            delete(file, _ -> false);
         }
     }
 

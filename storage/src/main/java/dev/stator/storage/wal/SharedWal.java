@@ -1,5 +1,6 @@
 package dev.stator.storage.wal;
 
+import dev.stator.replication.Invariants;
 import dev.stator.storage.disk.Disk;
 import java.io.IOException;
 import java.util.SortedSet;
@@ -285,6 +286,13 @@ public final class SharedWal implements AutoCloseable {
         if (needed == oldest) {
             return 0;
         }
+        Invariants.check(
+                needed > oldest
+                        && needed <= active.number()
+                        && groups.needing(needed - 1).isEmpty(),
+                "no segment is deleted that is written to, or that a group needs",
+                oldest,
+                needed);
         append(FrameKind.TRIM, needed, NO_PAYLOAD, 0);
         sync();
         try {

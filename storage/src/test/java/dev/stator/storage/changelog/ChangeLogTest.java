@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
@@ -91,6 +92,19 @@ class ChangeLogTest {
                     return told.size() < 3;
                 });
         assertThat(told).containsExactly(17L, 18L, 19L);
+    }
+
+    /** The group seems to have left the node when the files are chosen, and only then. */
+    @Test
+    void noFileIsDeletedThatAloneKnowsAHostedGroup() throws IOException {
+        give(GROUP, 3, NOW);
+        log.flush();
+        int[] questions = {0};
+
+        assertThatThrownBy(() -> log.deleteOld(NOW + 100, _ -> questions[0]++ > 0))
+                .isInstanceOf(Invariants.Violation.class);
+
+        assertThat(lsns(GROUP)).containsExactly(3L);
     }
 
     @Test
