@@ -120,7 +120,10 @@ final class Recovery {
                         true,
                         all -> {
                             if (all) {
-                                LedgerRecord finished = record.finished(port.wallMillis());
+                                // A clock that is behind must not age the token.
+                                long endMillis =
+                                        Math.max(port.wallMillis(), record.changedMillis());
+                                LedgerRecord finished = record.finished(endMillis);
                                 ledger.finish(finished, _ -> done.accept(true));
                             } else {
                                 done.accept(false);

@@ -254,7 +254,7 @@ final class WriteCoordinator {
                                 written.collectionBytes()));
             }
         }
-        LedgerRecord committed = record().committed(sizes, port.wallMillis());
+        LedgerRecord committed = record().committed(sizes, endMillis());
         record = committed;
         transactions.ledger().decide(committed, result -> decided(result, committed, writes));
     }

@@ -152,6 +152,22 @@ class InterruptedTransactionsTest {
     }
 
     @Test
+    void aTokenCountsThoughARouterWhoseClockIsBehindHasCarriedItsTransactionThrough() {
+        cluster.keepBack(endOf("b"));
+        ask(one, namedAddition);
+        passSeconds(1);
+        one.die();
+        cluster.keepBackNothing();
+        var second = ask(cluster.newCoordinator(-TimeUnit.HOURS.toMillis(1)), namedAddition);
+        passSeconds(1);
+        var third = ask(other, namedAddition);
+        passSeconds(1);
+        assertThat(second.getFirst()).isInstanceOf(WriteOutcome.Repeated.class);
+        assertThat(third.getFirst()).isInstanceOf(WriteOutcome.Repeated.class);
+        assertThat(values()).containsExactly(1L, 1L);
+    }
+
+    @Test
     void aSecondRequestUnderATokenLeavesTheFirstOneAlone() {
         cluster.keepBack(prepareOf("b"));
         var first = ask(one, namedAddition);

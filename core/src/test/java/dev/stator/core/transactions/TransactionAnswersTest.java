@@ -234,6 +234,26 @@ class TransactionAnswersTest {
     }
 
     @Test
+    void aClockThatIsSetBackDuringThePreparesDoesNotDateTheDecision() {
+        partitions.wallMillis = NOW_MILLIS;
+        List<LedgerRecord> records = new ArrayList<>();
+        answerInLedger(record -> {
+            records.add(record);
+            return WRITTEN;
+        });
+        var usual = partitions.answers;
+        partitions.answers =
+                request -> {
+                    if (request instanceof PartitionRequest.Prepare) {
+                        partitions.wallMillis = NOW_MILLIS - HOUR_MILLIS;
+                    }
+                    return usual.apply(request);
+                };
+        assertThat(write()).isInstanceOf(WriteOutcome.Committed.class);
+        assertThat(records).hasSize(3).allMatch(record -> record.changedMillis() == NOW_MILLIS);
+    }
+
+    @Test
     void aCommittedTransactionThatIsDatedAheadIsCarriedThrough() {
         answerInLedger(record ->
                 record.state() == State.BEGUN
