@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A word that is held up on its way makes its sender's clock look late. So the words of another
  * node prove only how far that one is ahead; how far it is behind is proved by its answers, which
- * say how the words of this node looked there. No delay makes a right clock wrong.
+ * say how the words of this node looked there. No delay makes a right clock wrong. Each proof also
+ * bounds the earlier ones of the other direction, so a correction counts with the next words.
  */
 public final class WallClocks {
     private static final Logger LOG = LoggerFactory.getLogger(WallClocks.class);
@@ -44,6 +45,11 @@ public final class WallClocks {
 
         void add(long leadMillis) {
             millis[(int) (count++ % WORDS)] = leadMillis;
+        }
+
+        /** Lowers those that were measured before one of the two clocks was set. */
+        void limitTo(long leadMillis) {
+            Arrays.setAll(millis, i -> Math.min(millis[i], leadMillis));
         }
 
         long best() {
@@ -94,7 +100,9 @@ public final class WallClocks {
             return new byte[0];
         }
         long leadMillis = ByteBuffer.wrap(word).getLong() - wallMillis.getAsLong();
-        wordsOf(node).its.add(leadMillis);
+        Words words = wordsOf(node);
+        words.its.add(leadMillis);
+        words.own.limitTo(-leadMillis);
         judge();
         return encode(leadMillis);
     }
@@ -102,7 +110,10 @@ public final class WallClocks {
     /** What another node answers to a word of this one. */
     synchronized void hearAnswer(NodeId node, byte[] answer) {
         if (answer.length == Long.BYTES) {
-            wordsOf(node).own.add(ByteBuffer.wrap(answer).getLong());
+            long leadMillis = ByteBuffer.wrap(answer).getLong();
+            Words words = wordsOf(node);
+            words.own.add(leadMillis);
+            words.its.limitTo(-leadMillis);
             judge();
         }
     }

@@ -39,6 +39,8 @@ class WrongClockTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(WallClocks.class);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private volatile long aheadMillis;
+    private final WallClocks wrongClocks =
+            new WallClocks(() -> System.currentTimeMillis() + aheadMillis, System::nanoTime);
 
     @AfterEach
     void stop() {
@@ -58,12 +60,7 @@ class WrongClockTest {
         List<Future<NodeProcess>> starting = new ArrayList<>();
         try (ExecutorService starters = Executors.newCachedThreadPool()) {
             for (String name : NAMES) {
-                WallClocks clocks =
-                        name.equals(WRONG)
-                                ? new WallClocks(
-                                        () -> System.currentTimeMillis() + aheadMillis,
-                                        System::nanoTime)
-                                : new WallClocks();
+                WallClocks clocks = name.equals(WRONG) ? wrongClocks : new WallClocks();
                 starting.add(
                         starters.submit(
                                 () -> new NodeProcess(file.node(name, NodeFlags.NONE), 1, clocks)));
@@ -87,7 +84,7 @@ class WrongClockTest {
     }
 
     @Test
-    void aNodeWhoseClockIsWrongLeadsNothingAndSaysSo() throws Exception {
+    void aNodeWhoseClockIsWrongLeadsNothingSaysSoAndRoutesByTheTimeOfTheOthers() throws Exception {
         log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.addAppender(log);
@@ -116,5 +113,14 @@ class WrongClockTest {
         await("its router goes on")
                 .atMost(PATIENCE)
                 .until(() -> call("PutItem", put), "{}"::equals);
+
+        // Leaders refuse a transaction whose timestamp is more than 10 s off their clocks.
+        aheadMillis = Duration.ofHours(1).toMillis();
+        await().atMost(PATIENCE).until(() -> wrongClocks.offMillis() > aheadMillis / 2);
+        await("its router dates transactions by the clocks of the others")
+                .atMost(PATIENCE)
+                .until(
+                        () -> call("TransactWriteItems", "{'TransactItems':[{'Put':" + put + "}]}"),
+                        "{}"::equals);
     }
 }

@@ -6,6 +6,8 @@ import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WallClocksTest {
     private static final NodeId A = new NodeId(0, 1);
@@ -44,6 +46,30 @@ class WallClocksTest {
             hear(B, 100);
         }
         assertThat(clocks.isRight()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3_600_000, -3_600_000})
+    void theTimeOfTheOthersIsAgreedUntilTheFirstWordsAfterACorrection(long errorMillis) {
+        long rightMillis = wallMillis;
+        wallMillis += errorMillis;
+        for (int i = 0; i < 5; i++) {
+            hear(A, -errorMillis);
+            hear(B, -errorMillis);
+            assertThat(clocks.agreedMillis()).isEqualTo(rightMillis);
+        }
+
+        wallMillis = rightMillis;
+        hear(A, 0);
+        hear(B, 0);
+        assertThat(clocks.agreedMillis()).isEqualTo(rightMillis);
+    }
+
+    @Test
+    void aClockThatIsNearlyRightKeepsItsOwnTime() {
+        hear(A, 500);
+        hear(B, 500);
+        assertThat(clocks.agreedMillis()).isEqualTo(wallMillis);
     }
 
     @Test
