@@ -159,7 +159,12 @@ public final class NodeFiles implements AutoCloseable {
 
     /** Creates the files of a new node in memory. They are lost when the process ends. */
     public static NodeFiles inMemory() throws IOException {
-        return new NodeFiles(new MemoryDisk(), Optional.empty(), true);
+        return inMemory(new MemoryDisk());
+    }
+
+    /** The same on a given disk in memory. */
+    static NodeFiles inMemory(Disk disk) throws IOException {
+        return new NodeFiles(disk, Optional.empty(), true);
     }
 
     public NodeId nodeId() {
@@ -195,7 +200,7 @@ public final class NodeFiles implements AutoCloseable {
 
     /** Returns the directory, for further small files such as the cluster's genesis. */
     public Disk disk() {
-        return disk;
+        return new WaitingDisk(failingDisk, room.withoutWaiting());
     }
 
     /** Returns the runs of this node, including the present one, which is already on disk. */
@@ -221,7 +226,7 @@ public final class NodeFiles implements AutoCloseable {
      * later start refuses it.
      */
     public void markForgetful(String reason) throws IOException {
-        new DurableFile(disk, FORGETFUL_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
+        new DurableFile(disk(), FORGETFUL_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the object through which writers wait for space on a full disk. */

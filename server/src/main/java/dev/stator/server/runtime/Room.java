@@ -35,6 +35,11 @@ public final class Room {
         this.reserve = reserve;
     }
 
+    /** Returns one for work that takes the same reserve, and then fails. */
+    public Room withoutWaiting() {
+        return new Room(reserve);
+    }
+
     /** Says whether work waits for room. That of a node which starts or stops fails instead. */
     public void setWaiting(boolean waits) {
         mayWait = waits;

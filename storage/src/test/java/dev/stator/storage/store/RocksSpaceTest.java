@@ -208,12 +208,36 @@ class RocksSpaceTest {
     }
 
     /** Needs the right to mount a file system. */
-    @Test
-    void aStoreWhoseCompactionHasFilledTheDiskRecoversWithTheRoom() throws Exception {
+    private void createOnASmallDisk() throws Exception {
         isMounted =
                 run("mount", "-t", "tmpfs", "-o", "size=64m", "stator-test", directory.toString());
         assumeTrue(isMounted, "no right to mount a file system");
         create();
+    }
+
+    @Test
+    void aSnapshotThatFillsTheDiskFailsAloneAndGivesItsRoomBack() throws Exception {
+        createOnASmallDisk();
+        fillAllBut(1 << 20);
+        StoreFile file = store.newFile();
+        assertThatThrownBy(
+                        () -> {
+                            file.append(rows(1, ROWS));
+                            file.finish();
+                        })
+                .isExactlyInstanceOf(StoreException.class)
+                .hasMessageContaining("No space left");
+        file.discard();
+
+        write(2, 1);
+        assertThat(flushes()).isTrue();
+        assertThat(count(store, 1)).isZero();
+        assertThat(count(store, 2)).isOne();
+    }
+
+    @Test
+    void aStoreWhoseCompactionHasFilledTheDiskRecoversWithTheRoom() throws Exception {
+        createOnASmallDisk();
         store.fitInto(0);
         for (int group = 1; group <= 5; group++) {
             write(0, 1); // The files overlap, so none is moved down as it is.
