@@ -5,10 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.StreamPeriods;
-import dev.stator.core.autoadmin.records.GroupReplica;
-import dev.stator.core.autoadmin.records.StreamRecord;
 import dev.stator.core.autoadmin.records.SystemStore;
-import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.routing.RouterLimits;
@@ -44,13 +41,9 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
-import dev.stator.core.wire.StreamBounds;
-import dev.stator.model.table.IndexStatus;
-import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -164,13 +157,14 @@ public final class SmallWorld {
     /** The tables that an auto-admin has reported as naming an encryption key. */
     public final List<TableDescriptor> namedKeys = new ArrayList<>();
 
+    private final WorldChecker checker = new WorldChecker(this);
     private final StreamPeriods streamPeriods;
     public final DefinedPartitions partitions = new DefinedPartitions();
 
     /** The founders that auto-admins get when they start. */
     public List<ClusterNode> founders = SampleTables.NODES;
 
-    /** What all nodes offer, and what an auto-admin last said to be in force. */
+    /** The feature level that all nodes offer. */
     public int offeredLevel = FeatureLevel.HIGHEST;
 
     int shards = 1;
@@ -182,7 +176,7 @@ public final class SmallWorld {
 
     public boolean isBackfilled = true;
 
-    /** Whether leaders do what they are asked about members. */
+    /** Whether leaders carry out requested changes of members. */
     public boolean changesMembers = true;
 
     /** Messages that never arrive. */
@@ -194,7 +188,7 @@ public final class SmallWorld {
     /** Groups whose replicas are there and never answer for their partition. */
     public final TreeSet<GroupId> leaderless = new TreeSet<>();
 
-    /** Acts before the message of this number is delivered. */
+    /** The number of the message before whose delivery {@link #interrupt} runs. */
     public long interruptAt = -1;
 
     public Runnable interrupt = () -> {};
@@ -233,7 +227,7 @@ public final class SmallWorld {
         for (ClusterNode node : SampleTables.NODES) {
             start(node.node());
         }
-        store.whenActivated = this::checkHosted;
+        store.whenActivated = checker::checkHosted;
     }
 
     /** Starts one more node. */
@@ -368,7 +362,7 @@ public final class SmallWorld {
                         .ifPresent(table ->
                                 assertThat(table.status())
                                         .as("dropped: %s of %s", group, table)
-                                        .matches(_ -> mayBeDropped(table, group)));
+                                        .matches(_ -> WorldChecker.mayBeDropped(table, group)));
                 if (host.held.remove(group) != null) {
                     host.dropped.add(group);
                 }
@@ -378,19 +372,12 @@ public final class SmallWorld {
             case TellRemoved _ -> {}
             case GroupsEnded(GroupRanges groups) -> {
                 ended = ended.with(groups.ranges());
-                checkNoneHasEnded();
+                checker.checkNoneHasEnded();
             }
             case SplitPartition _ -> {} // A test answers for the parent.
             case DefineTable define -> defined(host, envelope, define);
             case EndStreamShard end -> endStreamShard(host, envelope, end);
             case Message other -> throw new AssertionError("not expected: " + other);
-        }
-    }
-
-    private void checkNoneHasEnded() {
-        for (TableRecord record : store.tables()) {
-            assertThat(record.replicas()).noneMatch(replica -> ended.contains(replica.group()));
-            assertThat(record.splits()).noneMatch(split -> ended.contains(split.child()));
         }
     }
 
@@ -440,20 +427,6 @@ public final class SmallWorld {
                 envelope,
                 new TableDefined(
                         end.callId(), end.group(), known.version(), List.of(), known.stream()));
-    }
-
-    private static boolean mayBeDropped(TableRecord table, GroupId group) {
-        if (table.status() == TableStatus.DELETING) {
-            return true;
-        }
-        for (SecondaryIndex.Global index : table.table().schema().globalIndexes()) {
-            for (PartitionDescriptor partition : index.placement().partitions()) {
-                if (partition.groupId() == group.value()) {
-                    return index.state().status() == IndexStatus.DELETING;
-                }
-            }
-        }
-        return false;
     }
 
     private void reply(Envelope question, Message answer) {
@@ -532,17 +505,6 @@ public final class SmallWorld {
         return host(node).up && host(node).held.containsKey(replica.group());
     }
 
-    private void checkHosted(TableRecord record) {
-        TreeMap<GroupId, Integer> hosted = new TreeMap<>();
-        for (GroupReplica replica : record.replicas()) {
-            hosted.merge(
-                    replica.group(),
-                    host(replica.node()).held.containsKey(replica.group()) ? 1 : 0,
-                    Integer::sum);
-        }
-        assertThat(hosted.values()).as("replicas of each group").allMatch(count -> count >= 2);
-    }
-
     // ---- The system group
 
     /** The system group gets another leader; both auto-admins are told in their time. */
@@ -607,7 +569,7 @@ public final class SmallWorld {
         return hosts.values().stream().filter(host -> host.up).map(host -> host.node).toList();
     }
 
-    /** Nothing comes from this node to others, or from them to it. */
+    /** Cuts a node off from all others, in both directions. */
     void cutOff(NodeId node) {
         cutOff = Optional.of(node);
     }
@@ -673,55 +635,8 @@ public final class SmallWorld {
         return answer;
     }
 
-    // ---- What must be true in the end
-
-    /** All partitions know what is to follow from changes, and the record tells their bounds. */
-    private void checkDefined(TableRecord record) {
-        assertThat(record.isDefined()).as("%s", record).isTrue();
-        if (!record.definition().concernsPartitions()) {
-            return;
-        }
-        List<StreamBounds> bounds = new ArrayList<>();
-        for (PartitionDescriptor partition : record.table().partitions()) {
-            DefinedPartitions.Known known =
-                    partitions.find(new GroupId(partition.groupId())).orElseThrow();
-            assertThat(known.definition().stream()).isEqualTo(record.table().settings().stream());
-            assertThat(known.definition().timeToLive())
-                    .isEqualTo(record.table().settings().timeToLive());
-            known.stream().ifPresent(bounds::add);
-        }
-        StreamRecord latest = record.latestStream();
-        if (latest != null) {
-            assertThat(latest.bounds())
-                    .extracting(line ->
-                            new StreamBounds(
-                                    latest.label(), line.last().sinceLsn(), line.untilLsn()))
-                    .isEqualTo(bounds);
-            assertThat(latest.isSettled()).isTrue();
-        }
-    }
-
-    /** Every table is active and complete, every MemDS node knows it, and nothing else is left. */
+    /** Checks that the cluster has reached the state that its records describe. */
     public void checkSettled() {
-        checkNoneHasEnded();
-        TreeSet<GroupReplica> wanted = new TreeSet<>();
-        for (TableRecord record : store.tables()) {
-            assertThat(record.status()).as("%s", record).isEqualTo(TableStatus.ACTIVE);
-            assertThat(record.unhosted()).isEmpty();
-            checkDefined(record);
-            wanted.addAll(record.replicas());
-        }
-        TreeSet<GroupReplica> held = new TreeSet<>();
-        for (Host host : hosts.values()) {
-            host.held.keySet().forEach(group -> held.add(new GroupReplica(group, host.node)));
-            assertThat(host.memDs.isReady()).isTrue();
-            assertThat(host.memDs.tables()).hasSameSizeAs(store.tables());
-            for (TableRecord record : store.tables()) {
-                assertThat(host.memDs.find(record.table().accountId(), record.table().name()))
-                        .contains(record.table());
-            }
-            assertThat(host.memDs.digest()).isEqualTo(hosts.firstEntry().getValue().memDs.digest());
-        }
-        assertThat(held).isEqualTo(wanted);
+        checker.checkSettled();
     }
 }
