@@ -14,9 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -32,7 +34,8 @@ final class Backlogs {
     /** Reads under way, of one message each. */
     static final int READS_MAX = 4;
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final Function<GroupId, OptionalLong> sizes;
 
     /** Of groups where a member lacked something at the last cut. Never iterated. */
     private final Map<GroupId, Kept> kept = new HashMap<>();
@@ -57,8 +60,12 @@ final class Backlogs {
      */
     record Reader(GroupId group, NodeId node, TableId index) {}
 
-    Backlogs(StorageShard shard) {
+    /**
+     * @param sizes returns the size of a group's items, if the census has counted them
+     */
+    Backlogs(ShardContext shard, Function<GroupId, OptionalLong> sizes) {
         this.shard = shard;
+        this.sizes = sizes;
     }
 
     /**
@@ -117,8 +124,7 @@ final class Backlogs {
     private boolean isOutgrown(HostedReplica replica, Kept backlog) {
         return shard.nowNanos() - backlog.sinceNanos >= ShardPort.BACKLOG_KEPT.toNanos()
                 || (backlog.bytes > shard.limits().catchUpBytes()
-                        && backlog.bytes
-                                > shard.reports().sizeBytes(replica.id()).orElse(Long.MAX_VALUE));
+                        && backlog.bytes > sizes.apply(replica.id()).orElse(Long.MAX_VALUE));
     }
 
     boolean has(GroupId group) {

@@ -208,7 +208,7 @@ final class Census {
         void pass(byte[] storeKey, int sizeBytes) {
             if (key == null && bytesLeft <= 0 && before != null) {
                 key =
-                        SplitKeys.between(
+                        SplitPoints.between(
                                         StoreKey.placementKey(before),
                                         StoreKey.placementKey(storeKey),
                                         keepsCollections)

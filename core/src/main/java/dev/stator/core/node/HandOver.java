@@ -26,7 +26,7 @@ final class HandOver {
     /** Groups that are handed over at a time: more would wait for each other without a leader. */
     static final int GROUPS_MAX = 16;
 
-    private final StorageShard shard;
+    private final ShardContext shard;
     private final Collection<HostedReplica> replicas;
     private final Timing timing;
     private final FullDisks fullDisks;
@@ -42,15 +42,19 @@ final class HandOver {
     /**
      * @param replicas of the shard, as they come and go
      */
-    HandOver(StorageShard shard, Collection<HostedReplica> replicas, PeerWatch peers) {
+    HandOver(ShardContext shard, Collection<HostedReplica> replicas) {
         this.shard = shard;
-        this.fullDisks = new FullDisks(shard.port(), shard.address(), shard.leases(), peers);
+        this.fullDisks = shard.fullDisks();
         this.replicas = replicas;
         this.timing = shard.timing();
     }
 
-    FullDisks fullDisks() {
-        return fullDisks;
+    /** Gives up every leadership at once. */
+    void resignAll() {
+        for (HostedReplica replica : replicas) {
+            replica.group().resign(shard.nowNanos());
+            shard.wake(replica);
+        }
     }
 
     private boolean isFit() {
@@ -75,7 +79,7 @@ final class HandOver {
                     .forEach(replica -> replica.handOver(shard.nowNanos()));
         }
         if (!isFit() && replicas.stream().anyMatch(HostedReplica::leads) && !waitsForRoom()) {
-            shard.resignAll(shard.nowNanos());
+            resignAll();
         }
     }
 

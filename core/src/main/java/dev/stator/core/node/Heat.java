@@ -117,7 +117,7 @@ final class Heat {
         int leastFault = Integer.MAX_VALUE;
         for (int i = 1; i < sorted.size(); i++) {
             Optional<PlacementKey> bound =
-                    SplitKeys.between(
+                    SplitPoints.between(
                             sorted.get(i - 1), sorted.get(i), partition.localSchema().isPresent());
             boolean isInside = bound.isPresent() && !bound.get().isBetweenCollections();
             int fault =

@@ -4,8 +4,6 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.store.StorePosition;
-import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.Ballot;
@@ -31,9 +29,10 @@ final class HostedReplica
         implements GroupPort,
                 Checkpoints.Subject,
                 LogBudget.Holder,
-                AwakeReplicas.Sleeper,
-                LeadershipReturn.Led {
-    private final StorageShard shard;
+                LogTickets.Writer,
+                AwakeReplicas.Sleeper {
+    private final ShardContext shard;
+    private final ReplicaHost host;
 
     /** With the range that the partition began with. */
     private final ReplicaDescriptor descriptor;
@@ -46,35 +45,50 @@ final class HostedReplica
     private boolean wantsFlush;
     private boolean stopped;
 
-    /**
-     * @param recovered whether it was there before this run of the node
-     */
-    HostedReplica(
-            StorageShard shard,
+    private HostedReplica(
+            ShardContext shard,
+            ReplicaHost host,
             ReplicaDescriptor descriptor,
-            @Nullable RecoveredReplica durable,
-            boolean recovered,
+            ReplicationGroup.Origin origin,
             StorePosition position) {
 
         this.shard = shard;
+        this.host = host;
         this.descriptor = descriptor;
-        this.indexes = new IndexMaintenance(this, shard);
-        RecoveredReplica origin = durable == null ? new RecoveredReplica() : durable;
-        this.group =
-                new ReplicationGroup(
-                        new ReplicationGroup.Origin(
-                                descriptor.group(), descriptor.members(), origin, recovered),
-                        shard.limits(),
-                        shard.leases(),
-                        this);
-        this.storage = new ReplicaStorage(shard, this, position);
+        this.indexes = new IndexMaintenance(this, shard, host.backlogs());
+        this.group = new ReplicationGroup(origin, shard.limits(), shard.leases(), this);
+        this.storage = new ReplicaStorage(shard, host, this, position);
+    }
+
+    /**
+     * Creates a replica from what the WAL and the store have of it.
+     *
+     * @param durable the replica's log, or null if the replica is new
+     */
+    static HostedReplica open(
+            ShardContext shard,
+            ReplicaHost host,
+            ReplicaDescriptor descriptor,
+            @Nullable RecoveredReplica durable,
+            StorePosition position) {
+        RecoveredReplica log = durable == null ? new RecoveredReplica() : durable;
+        return new HostedReplica(
+                shard, host, descriptor, origin(descriptor, log, durable != null), position);
+    }
+
+    private static ReplicationGroup.Origin origin(
+            ReplicaDescriptor descriptor, RecoveredReplica log, boolean recovered) {
+        return new ReplicationGroup.Origin(
+                descriptor.group(), descriptor.members(), log, recovered);
     }
 
     /** A first member of a group that was split off at an LSN: its log begins there. */
-    static HostedReplica child(StorageShard shard, ReplicaDescriptor descriptor, long lsn) {
+    static HostedReplica child(
+            ShardContext shard, ReplicaHost host, ReplicaDescriptor descriptor, long lsn) {
         RecoveredReplica log = new RecoveredReplica();
         log.replay(new GroupRecord.Checkpoint(Ballot.NONE, lsn, Ballot.NONE, List.of()));
-        return new HostedReplica(shard, descriptor, log, false, StorePosition.VOID);
+        return new HostedReplica(
+                shard, host, descriptor, origin(descriptor, log, false), StorePosition.VOID);
     }
 
     void startAsChild() {
@@ -165,13 +179,7 @@ final class HostedReplica
         return group.leads();
     }
 
-    @Override
-    public boolean leadsForFirst(long nowNanos) {
-        return group.leadsForFirst(nowNanos);
-    }
-
-    @Override
-    public void handOver(long nowNanos) {
+    void handOver(long nowNanos) {
         group.handOver(nowNanos);
         shard.wake(this);
     }
@@ -200,9 +208,9 @@ final class HostedReplica
         if (!stopped) {
             group.resign(shard.nowNanos());
             partition().close();
-            shard.snapshots().receiver().forget(id());
-            shard.splits().forget(this);
-            shard.backlogs().forget(id());
+            host.forgetSnapshot(id());
+            host.forgetSplits(this);
+            host.backlogs().forget(id());
             stopped = true;
         }
     }
@@ -231,13 +239,23 @@ final class HostedReplica
         return message;
     }
 
-    void onRecordPersisted() {
+    @Override
+    public void onRecordPersisted() {
         if (recordsPersisted++ == 0) {
-            shard.tenants().logged(id());
+            host.logged(id());
         }
     }
 
-    void afterSync() {
+    /** Wakes the replica after progress of a disk. That progress gives a follower no timed work. */
+    void wakeUnlessFollower() {
+        if (leads() || campaigns()) {
+            shard.wake(this);
+        }
+    }
+
+    @Override
+    public void afterSync() {
+        wakeUnlessFollower();
         if (!stopped) {
             group.onPersisted(recordsPersisted, shard.nowNanos());
             flushLater();
@@ -277,7 +295,7 @@ final class HostedReplica
     void flushLater() {
         if (!wantsFlush && group.leads()) {
             wantsFlush = true;
-            shard.flushLater(this);
+            host.flushLater(this);
         }
     }
 
@@ -289,11 +307,7 @@ final class HostedReplica
                 && Invitations.isOfChild(group.configuration())) {
             unanswered(to); // Its parent may not come to the split, and its vote may be needed.
         }
-        send(shard.storageOf(to), new Message.Replication(descriptor.group(), message));
-    }
-
-    void send(Address to, Message message) {
-        shard.port().send(new Envelope(shard.address(), to, message));
+        shard.send(shard.storageOf(to), new Message.Replication(descriptor.group(), message));
     }
 
     @Override
@@ -303,12 +317,12 @@ final class HostedReplica
                         ? new ReplicaRecord.Hosted(
                                 descriptor.withMembers(group.baseMembers()), checkpoint)
                         : new ReplicaRecord.Progress(record);
-        shard.appendLog(this, written);
+        shard.tickets().append(this, written, shard.nowNanos());
     }
 
     @Override
     public void committed(LogEntry entry) {
-        if (isUsable() && !shard.splits().holdsBack(this, entry)) {
+        if (isUsable() && !host.holdsBack(this, entry)) {
             storage.apply(entry, UnaryOperator.identity());
         }
     }
@@ -317,54 +331,54 @@ final class HostedReplica
     public void leadershipGained(Ballot ballot, long ballotStartLsn) {
         partition().startLeading(ballotStartLsn);
         indexes.leadershipChanged();
-        shard.leadershipChanged(this, ballot, true);
+        host.leadershipChanged(this, ballot, true);
     }
 
     @Override
     public void leadershipLost(Ballot ballot) {
         partition().stopLeading();
         indexes.leadershipChanged();
-        shard.leadershipChanged(this, ballot, false);
+        host.leadershipChanged(this, ballot, false);
     }
 
     @Override
     public void snapshotNeeded(NodeId follower) {
-        shard.snapshots().sender().offer(this, follower);
+        host.snapshotNeeded(this, follower);
     }
 
     @Override
     public void membersChanged() {
-        shard.leadershipChanged(this, group.leaderBallot(), true);
+        host.leadershipChanged(this, group.leaderBallot(), true);
     }
 
     @Override
     public void removed(Ballot promised, long lsn) {
-        shard.removed(this, new ReplicaRecord.Left(promised, lsn));
+        host.removed(this, new ReplicaRecord.Left(promised, lsn));
     }
 
     @Override
     public void logStarted() {
         storage.giveUpForLog();
-        shard.joined(this);
+        host.joined(this);
     }
 
     @Override
     public void unanswered(NodeId member) {
-        send(shard.storageOf(member), Invitations.of(this, member, shard::newCallId));
+        shard.send(shard.storageOf(member), Invitations.of(this, member, shard::newCallId));
     }
 
     @Override
     public long cuts(long toLsn) {
-        return shard.backlogs().keep(this, indexes.release(toLsn));
+        return host.backlogs().keep(this, indexes.release(toLsn));
     }
 
     @Override
     public boolean hasBacklog() {
-        return shard.backlogs().has(id());
+        return host.backlogs().has(id());
     }
 
     @Override
     public void backlogNeeded(NodeId follower) {
-        shard.backlogs().read(this, follower);
+        host.backlogs().read(this, follower);
     }
 }

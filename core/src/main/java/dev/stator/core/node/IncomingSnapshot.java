@@ -2,7 +2,6 @@ package dev.stator.core.node;
 
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
@@ -26,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * copy before it sends the first chunk.
  */
 final class IncomingSnapshot {
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final SnapshotReceiver receiver;
+    private final SnapshotPace pace;
+    private final KeyOwnership ownership;
     private final HostedReplica replica;
 
     /** What the store has, while there is no writer. */
@@ -63,8 +65,15 @@ final class IncomingSnapshot {
         }
     }
 
-    IncomingSnapshot(StorageShard shard, HostedReplica replica, SnapshotCursor stored) {
+    IncomingSnapshot(
+            ShardContext shard,
+            SnapshotReceiver receiver,
+            HostedReplica replica,
+            SnapshotCursor stored) {
         this.shard = shard;
+        this.receiver = receiver;
+        this.pace = receiver.pace();
+        this.ownership = receiver.ownership();
         this.replica = replica;
         this.stored = stored;
     }
@@ -84,7 +93,7 @@ final class IncomingSnapshot {
                         && present.sender.equals(from)
                         && (offer.snapshotId() < present.id
                                 || (offer.snapshotId() == present.id && present.begun > 0));
-        if (!shard.tenants().isFree(replica)) {
+        if (!ownership.isFree(replica)) {
             send(from, new SnapshotMessage.SnapshotRefused(replica.id(), offer.snapshotId()));
         } else if (!isLate
                 && !completing
@@ -118,7 +127,7 @@ final class IncomingSnapshot {
         } else if (chunk.index() >= of.begun
                 && chunk.index() - of.written < SnapshotTransfer.WINDOW
                 && !of.waiting.containsKey(chunk.index())
-                && (chunk.index() == of.begun || shard.snapshots().receiver().hasRoom())
+                && (chunk.index() == of.begun || receiver.hasRoom())
                 && chunk.isIntact()) {
             of.waiting.put(chunk.index(), chunk);
             advance();
@@ -146,19 +155,19 @@ final class IncomingSnapshot {
         SnapshotChunk chunk = of == null || busy ? null : of.waiting.get(of.begun);
         if (of == null
                 || chunk == null
-                || !shard.tenants().mayGetRows(replica.id())
+                || !ownership.mayGetRows(replica.id())
                 || !shard.port().storeKeepsUp()
                 || lacksRoom()) {
             return;
         }
         if (chunk.hasRows() && chunk.span().isPresent()) {
-            if (!shard.snapshots().pace().allows(shard.nowNanos())) {
+            if (!pace.allows(shard.nowNanos())) {
                 return;
             }
-            shard.snapshots().pace().spend(StoreWrite.sizeBytes(chunk.writes()), shard.nowNanos());
+            pace.spend(StoreWrite.sizeBytes(chunk.writes()), shard.nowNanos());
         }
         boolean begins = writer == null || chunk.index() == 0;
-        if (begins && !shard.tenants().admits(replica, chunk.state())) {
+        if (begins && !ownership.admits(replica, chunk.state())) {
             transfer = null;
             send(of.sender, new SnapshotMessage.SnapshotRefused(replica.id(), of.id));
             return;
@@ -197,7 +206,7 @@ final class IncomingSnapshot {
             return null;
         }
         if (writer == null) {
-            writer = new SnapshotWriter(shard, replica.descriptor(), stored, this::fail);
+            writer = new SnapshotWriter(shard, ownership, replica.descriptor(), stored, this::fail);
         }
         return writer;
     }
@@ -205,9 +214,9 @@ final class IncomingSnapshot {
     private void written(Transfer of, SnapshotChunk chunk) {
         busy = false;
         of.written++;
-        shard.snapshots().receiver().took(replica.id(), StoreWrite.sizeBytes(chunk.writes()));
+        receiver.took(replica.id(), StoreWrite.sizeBytes(chunk.writes()));
         if (chunk.last()) {
-            shard.snapshots().receiver().forget(replica.id());
+            receiver.forget(replica.id());
             if (!replica.storage().install(chunk.lsn(), chunk.state())) {
                 return;
             }
@@ -217,7 +226,7 @@ final class IncomingSnapshot {
     }
 
     private void send(Address to, SnapshotMessage message) {
-        shard.port().send(new Envelope(shard.address(), to, message));
+        shard.send(to, message);
     }
 
     private void endWriter() {

@@ -12,7 +12,6 @@ import dev.stator.core.partition.PartitionHost.ScanEnd;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.IndexMessage.AskLog;
@@ -46,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndexMaintenance implements FeedHost {
     private final HostedReplica replica;
-    private final StorageShard shard;
+    private final ShardContext shard;
     private final Propagator propagator;
     private final UntakenLog untaken;
 
@@ -80,11 +79,11 @@ final class IndexMaintenance implements FeedHost {
         }
     }
 
-    IndexMaintenance(HostedReplica replica, StorageShard shard) {
+    IndexMaintenance(HostedReplica replica, ShardContext shard, Backlogs backlogs) {
         this.replica = replica;
         this.shard = shard;
         this.propagator = new Propagator(this);
-        this.untaken = new UntakenLog(replica, shard);
+        this.untaken = new UntakenLog(replica, shard, backlogs);
     }
 
     void leadershipChanged() {
@@ -290,7 +289,7 @@ final class IndexMaintenance implements FeedHost {
     }
 
     private void send(Address to, Message message) {
-        shard.port().send(new Envelope(shard.address(), to, message));
+        shard.send(to, message);
     }
 
     // ---- FeedHost

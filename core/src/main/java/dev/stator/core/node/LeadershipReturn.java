@@ -30,6 +30,25 @@ final class LeadershipReturn {
         void handOver(long nowNanos);
     }
 
+    static Led led(HostedReplica replica) {
+        return new Led() {
+            @Override
+            public GroupId id() {
+                return replica.id();
+            }
+
+            @Override
+            public boolean leadsForFirst(long nowNanos) {
+                return replica.group().leadsForFirst(nowNanos);
+            }
+
+            @Override
+            public void handOver(long nowNanos) {
+                replica.handOver(nowNanos);
+            }
+        };
+    }
+
     /** Looks at some of the groups; to be called every second with others. */
     void look(List<? extends Led> some, long nowNanos) {
         returned.values().removeIf(atNanos -> nowNanos - atNanos >= AGAIN_NANOS);

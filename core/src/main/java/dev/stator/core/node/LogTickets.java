@@ -15,11 +15,22 @@ final class LogTickets {
     private final ArrayDeque<Ticket> tickets = new ArrayDeque<>();
     private long synced;
 
+    /** A replica, as the WAL sees it. */
+    interface Writer {
+        GroupId id();
+
+        /** Counts one more of the replica's records as durable. */
+        void onRecordPersisted();
+
+        /** Acts on the records that have become durable. It is called once for each sync. */
+        void afterSync();
+    }
+
     /**
      * @param replica that the record belongs to; null for a tombstone
      */
     private record Ticket(
-            @Nullable HostedReplica replica,
+            @Nullable Writer replica,
             @Nullable Runnable then,
             @Nullable Envelope answer,
             long bytes) {}
@@ -29,7 +40,7 @@ final class LogTickets {
         this.intake = intake;
     }
 
-    void append(HostedReplica replica, ReplicaRecord record, long nowNanos) {
+    void append(Writer replica, ReplicaRecord record, long nowNanos) {
         tickets.add(new Ticket(replica, null, null, intake.appended(record, nowNanos)));
         port.appendLog(replica.id(), record);
     }
@@ -53,12 +64,10 @@ final class LogTickets {
     }
 
     /**
-     * The first so many records are durable.
-     *
-     * @return the replicas that have some among the new ones
+     * Acts on a sync of the WAL, after which the shard's first {@code records} records are durable.
      */
-    SequencedSet<HostedReplica> onSynced(long records) {
-        SequencedSet<HostedReplica> touched = new LinkedHashSet<>();
+    void onSynced(long records) {
+        SequencedSet<Writer> touched = new LinkedHashSet<>();
         while (synced < records) {
             synced++;
             Ticket ticket = tickets.remove();
@@ -74,6 +83,8 @@ final class LogTickets {
                 port.send(ticket.answer());
             }
         }
-        return touched;
+        for (Writer replica : touched) {
+            replica.afterSync();
+        }
     }
 }

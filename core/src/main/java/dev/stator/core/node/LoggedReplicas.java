@@ -2,6 +2,7 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.StreamEntry;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.GroupRanges;
@@ -22,6 +23,8 @@ import java.util.TreeMap;
 
 /** What the WAL says of a shard's replicas, from the first record until they are opened. */
 final class LoggedReplicas {
+    private static final long NO_GROUP = -1;
+
     private final ShardPort port;
     private final ReplayBound bound;
     private final SequencedMap<GroupId, Logged> replicas = new TreeMap<>();
@@ -36,12 +39,33 @@ final class LoggedReplicas {
     private GroupRanges ended = GroupRanges.NONE;
     private ReplayBound.Ends ends = ReplayBound.Ends.UNKNOWN;
 
+    /** The highest group id whose log was lost with the node's disk, or {@link #NO_GROUP}. */
+    private long logsLostUpTo = NO_GROUP;
+
     /** A replica that the log has. */
     record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable) {}
 
     LoggedReplicas(ShardPort port, Limits limits) {
         this.bound = new ReplayBound(limits);
         this.port = port;
+    }
+
+    /**
+     * Records that the node has lost its earlier replicas, with all their promises. A replica of a
+     * group up to this one takes part only after its leader has readmitted it, unless the WAL has
+     * it. Groups with higher ids were created after the loss.
+     */
+    void logsLostUpTo(GroupId group) {
+        logsLostUpTo = group.value();
+    }
+
+    boolean mayHaveLostLogOf(GroupId group) {
+        return group.value() <= logsLostUpTo;
+    }
+
+    /** Takes the next record of the WAL that belongs to this shard. */
+    void recover(GroupId group, byte[] encoded) {
+        replay(group, ReplicaRecordCodec.decode(encoded));
     }
 
     void replay(GroupId group, ReplicaRecord record) {
@@ -74,6 +98,10 @@ final class LoggedReplicas {
         }
     }
 
+    /**
+     * Takes the last LSN of each group in the store and in the change log. Call it before the first
+     * record.
+     */
     void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
         ends = new ReplayBound.Ends(positions, keptLsns);
     }
@@ -84,6 +112,7 @@ final class LoggedReplicas {
                 unintroduced.isEmpty(), "the log speaks of replicas that it does not introduce");
     }
 
+    /** Returns the groups of which the WAL has replicas. It is empty once the shard has started. */
     Set<GroupId> groups() {
         return replicas.keySet();
     }

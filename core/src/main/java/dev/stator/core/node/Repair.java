@@ -7,7 +7,6 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotMessage.RowsFound;
@@ -49,7 +48,8 @@ final class Repair {
     /** The pauses between rounds, and between hand-overs, are doubled so many times at most. */
     private static final int DOUBLINGS_MAX = 4;
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final SnapshotPace pace;
     private final HostedReplica replica;
     private final Timing timing;
     private final LongSupplier ids;
@@ -66,8 +66,9 @@ final class Repair {
     /**
      * @param ids of questions, never the same twice
      */
-    Repair(StorageShard shard, HostedReplica replica, LongSupplier ids) {
+    Repair(ShardContext shard, SnapshotPace pace, HostedReplica replica, LongSupplier ids) {
         this.shard = shard;
+        this.pace = pace;
         this.replica = replica;
         this.timing = shard.timing();
         this.ids = ids;
@@ -211,14 +212,13 @@ final class Repair {
             long nowNanos = shard.nowNanos();
             if (left.isEmpty()) {
                 end();
-            } else if (nowNanos - askAtNanos >= 0 && shard.snapshots().pace().allows(nowNanos)) {
+            } else if (nowNanos - askAtNanos >= 0 && pace.allows(nowNanos)) {
                 askAtNanos = nowNanos + timing.retransmitNanos();
                 if (++questions > QUESTIONS_MAX) {
                     end();
                 } else if (answer == null && shard.port().storeKeepsUp()) {
                     RowsWanted wanted = new RowsWanted(replica.id(), id, left.element(), beganLsn);
-                    shard.port()
-                            .send(new Envelope(shard.address(), shard.storageOf(member), wanted));
+                    shard.send(shard.storageOf(member), wanted);
                 }
             }
         }
@@ -255,7 +255,7 @@ final class Repair {
                             .toList();
             shard.port().repairStore(partition.replacing(found.range(), puts));
             shard.port().hastenStore(Urgency.NOW);
-            shard.snapshots().pace().spend(StoreWrite.sizeBytes(puts), shard.nowNanos());
+            pace.spend(StoreWrite.sizeBytes(puts), shard.nowNanos());
         }
 
         /** The pause also lets the store write what it was given, and forget that damage. */

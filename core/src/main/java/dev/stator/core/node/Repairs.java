@@ -3,12 +3,12 @@ package dev.stator.core.node;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SnapshotMessage.RowsFound;
 import dev.stator.core.wire.SnapshotMessage.RowsWanted;
@@ -28,7 +28,11 @@ final class Repairs {
     /** So many replicas of a shard fetch rows at a time, and so many reads serve other nodes. */
     static final int FETCHES_MAX = 4;
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final SnapshotPace pace;
+    private final StoreViews views;
+    private final KeyOwnership ownership;
+    private final SnapshotReceiver receiver;
     private final Map<HostedReplica, Repair> repairs = new LinkedHashMap<>();
     private final List<Runnable> retries = new ArrayList<>();
 
@@ -39,8 +43,17 @@ final class Repairs {
     private long lastId;
     private int reads;
 
-    Repairs(StorageShard shard) {
+    Repairs(
+            ShardContext shard,
+            SnapshotPace pace,
+            StoreViews views,
+            KeyOwnership ownership,
+            SnapshotReceiver receiver) {
         this.shard = shard;
+        this.pace = pace;
+        this.views = views;
+        this.ownership = ownership;
+        this.receiver = receiver;
         this.lookAtNanos = shard.nowNanos();
         this.lastId = shard.leases().incarnation() << 32;
     }
@@ -70,12 +83,12 @@ final class Repairs {
                 replica,
                 _ -> {
                     shard.port().damageFound(replica.id(), detail);
-                    return new Repair(shard, replica, () -> ++lastId);
+                    return new Repair(shard, pace, replica, () -> ++lastId);
                 });
     }
 
     /** Null where the replica is not being repaired. */
-    @Nullable Repair of(HostedReplica replica) {
+    private @Nullable Repair of(HostedReplica replica) {
         return repairs.isEmpty() ? null : repairs.get(replica);
     }
 
@@ -138,8 +151,15 @@ final class Repairs {
 
     /** A part of a snapshot that has no replica at the moment may get one again. */
     private boolean mayNeed(StoreRanges damage) {
-        return !damage.isEmpty()
-                && (shard.tenants().haveAnyOf(damage) || shard.snapshots().receiver().hasOrphans());
+        return !damage.isEmpty() && (ownership.haveAnyOf(damage) || receiver.hasOrphans());
+    }
+
+    /** Passes the batch of a committed entry to the replica's repair, if it has one. */
+    void onTaken(HostedReplica replica, StoreBatch batch) {
+        Repair repair = of(replica);
+        if (repair != null) {
+            repair.onTaken(batch);
+        }
     }
 
     void onRowsFound(HostedReplica replica, RowsFound found) {
@@ -160,12 +180,12 @@ final class Repairs {
             shard.port().hastenStore(Urgency.NOW);
             return;
         }
-        SnapshotView view = shard.snapshots().sender().openView();
+        SnapshotView view = views.open();
         StorePosition position = view.position(replica.id());
         if (position.appliedLsn() >= wanted.notBelowLsn() && holds(replica, position, wanted)) {
             new Reading(view, from, wanted, position.appliedLsn()).begin();
         } else {
-            shard.snapshots().sender().closeView(view);
+            views.close(view);
         }
     }
 
@@ -219,11 +239,11 @@ final class Repairs {
 
         private void end(@Nullable StoreRange read) {
             reads--;
-            shard.snapshots().sender().closeView(view);
+            views.close(view);
             if (read != null) {
                 SnapshotMessage found =
                         new RowsFound(wanted.group(), wanted.snapshotId(), read, lsn, rows);
-                shard.port().send(new Envelope(shard.address(), asker, found));
+                shard.send(asker, found);
             }
         }
     }

@@ -6,6 +6,8 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.partition.ChangeReading;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.ScanEnd;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.partition.UnappliableEntryException;
 import dev.stator.core.routing.Caller;
@@ -32,7 +34,6 @@ import dev.stator.replication.ReplicationGroup;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -43,11 +44,12 @@ import org.jspecify.annotations.Nullable;
  * The items of a replica: joins its partition, which evaluates requests into commands and applies
  * them, with the node's store. That of a log replica is void.
  */
-final class ReplicaStorage implements PartitionHost, Census.Subject {
+final class ReplicaStorage implements PartitionHost {
     /** Of the values that cannot be decoded, one is reported in this time. */
     private static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final ReplicaHost host;
     private final HostedReplica replica;
 
     /** With the range that the partition began with. */
@@ -73,8 +75,10 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     /**
      * @param replica which has its descriptor and its group already
      */
-    ReplicaStorage(StorageShard shard, HostedReplica replica, StorePosition position) {
+    ReplicaStorage(
+            ShardContext shard, ReplicaHost host, HostedReplica replica, StorePosition position) {
         this.shard = shard;
+        this.host = host;
         this.replica = replica;
         this.descriptor = replica.descriptor();
         this.group = replica.group();
@@ -109,7 +113,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
             group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
         } else {
             if (position.appliedLsn() == 0 && !position.isVoid()) {
-                markVoid(); // What cannot be read here stays: another version may read it.
+                host.markVoid(id()); // What cannot be read here stays: another version may read it.
             }
             group.loseStore();
         }
@@ -134,7 +138,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     }
 
     boolean isDamaged() {
-        return shard.snapshots().repairs().isDamaged(replica);
+        return host.isDamaged(replica);
     }
 
     /** Until a salvage ends, nobody knows which replicas of the store have lost keys. */
@@ -144,6 +148,10 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
 
     SplitMessage.Verdict heat() {
         return heat.verdict(shard.port().splitLimits(), shard.nowNanos());
+    }
+
+    long appliedLsn() {
+        return partition.appliedLsn();
     }
 
     Partition partition() {
@@ -158,7 +166,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     // ---- Calls and entries
 
     void onCall(Address from, Message.PartitionCall call) {
-        shard.snapshots().pace().onTraffic(shard.nowNanos());
+        host.onCall();
         boolean waits =
                 call.request() instanceof PartitionRequest.Range
                         && shard.port()
@@ -172,7 +180,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
 
     private void handle(Address from, Message.PartitionCall call) {
         if (!replica.isUsable()) {
-            replica.send(
+            shard.send(
                     from,
                     new Message.PartitionAnswer(call.callId(), new PartitionResponse.NotHere()));
         } else {
@@ -193,18 +201,14 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         } catch (UnappliableEntryException e) {
             shard.port().applyFailed(id(), e);
             defect = "entry " + entry + " cannot be applied: " + e.getMessage();
-            shard.onDefect(this);
+            host.onDefect(this);
             return;
         }
         StoreBatch batch = fitted.apply(effects);
         freshness.committed(entry.lsn(), entry.ballot());
         shard.port().applyToStore(batch);
-        Repair repair = shard.snapshots().repairs().of(replica);
-        if (repair != null) {
-            repair.onTaken(batch);
-        }
         hasLogged |= batch.logged().isPresent();
-        shard.snapshots().pace().onCommitted(id(), entry.lsn(), shard.nowNanos());
+        host.onTaken(replica, entry.lsn(), batch);
         Urgency urgency = partition.urgency();
         if (urgency != null) {
             hastenStore(urgency);
@@ -251,7 +255,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
      */
     boolean install(long lsn, byte[] encodedState) {
         if (!group.isMadeWholeBy(lsn)) {
-            markVoid();
+            host.markVoid(id());
             return false;
         }
         isVoid = false;
@@ -259,7 +263,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         PartitionState state = PartitionState.decode(encodedState);
         holds(lsn, state.appliedBallot());
         group.onSnapshotInstalled(lsn, state.appliedBallot(), configuration(state));
-        shard.joined(replica);
+        host.joined(replica);
         shard.wake(replica);
         return true;
     }
@@ -284,9 +288,9 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
                 "a log replica gives up only items that its log cannot bring up to date",
                 partition.committedLsn(),
                 group.committedLsn());
-        shard.snapshots().receiver().forget(id());
+        host.forgetSnapshot(id());
         loseItems();
-        markVoid();
+        host.markVoid(id());
         shard.wake(replica);
     }
 
@@ -303,14 +307,14 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     /** The change log outlasts the items: it is told up to where it has everything. */
     private void loseItems() {
         isVoid = true;
-        shard.splits().forget(replica);
+        host.forgetSplits(replica);
         partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
         partition.close();
         group.loseStore();
     }
 
-    private void markVoid() {
-        shard.tenants().markVoid(id());
+    private GroupId id() {
+        return descriptor.group();
     }
 
     // ---- PartitionHost
@@ -325,7 +329,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         }
         OptionalLong lsn = group.propose(command);
         if (lsn.isPresent()) {
-            shard.snapshots().pace().onProposed(id(), lsn.getAsLong(), shard.nowNanos());
+            host.onProposed(id(), lsn.getAsLong());
             replica.flushLater();
         }
         return lsn;
@@ -335,7 +339,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     public void accessed(PlacementKey key, boolean writes) {
         SplitLimits limits = shard.port().splitLimits();
         if (heat.isWindowOver(limits, shard.nowNanos())) {
-            shard.reports().found(heat.endWindow(limits, shard.nowNanos()));
+            host.found(heat.endWindow(limits, shard.nowNanos()));
         }
         heat.count(key, writes);
     }
@@ -464,7 +468,7 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
                 || response instanceof PartitionResponse.Finished) {
             replica.indexes().tellProgress();
         }
-        replica.send(address, new Message.PartitionAnswer(callId, response));
+        shard.send(address, new Message.PartitionAnswer(callId, response));
     }
 
     @Override
@@ -481,13 +485,11 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
     @Override
     public void retryLater(Runnable again) {
         Ballot ballot = group.leaderBallot();
-        shard.snapshots()
-                .repairs()
-                .retryLater(() -> {
-                    if (group.leads() && group.leaderBallot().equals(ballot)) {
-                        again.run();
-                    }
-                });
+        host.retryLater(() -> {
+            if (group.leads() && group.leaderBallot().equals(ballot)) {
+                again.run();
+            }
+        });
     }
 
     @Override
@@ -495,42 +497,8 @@ final class ReplicaStorage implements PartitionHost, Census.Subject {
         shard.port().evaluationFailed(descriptor.group(), cause);
     }
 
-    @Override
-    public void damaged(String detail) {
-        shard.snapshots().repairs().met(replica, detail);
-    }
-
-    // ---- Census.Subject
-
-    @Override
-    public GroupId id() {
-        return descriptor.group();
-    }
-
-    @Override
-    public boolean countable() {
-        return replica.isUsable()
-                && partition.serves()
-                && !descriptor.group().equals(GroupId.SYSTEM);
-    }
-
-    @Override
-    public long ballotRound() {
-        return group.leaderBallot().round();
-    }
-
-    @Override
-    public long appliedLsn() {
-        return partition.appliedLsn();
-    }
-
-    @Override
-    public StoreRange items() {
-        return StoreKey.itemsOf(descriptor.tableId(), partition.descriptor().range());
-    }
-
-    @Override
-    public SequencedMap<String, StoreRange> localIndexes() {
-        return StoreKey.localIndexesOf(partition.descriptor());
+    /** Reports that a read has met damage, which starts a repair. */
+    void damaged(String detail) {
+        host.damaged(replica, detail);
     }
 }

@@ -3,7 +3,6 @@ package dev.stator.core.node;
 import dev.stator.core.format.SplitHistory;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
@@ -18,6 +17,7 @@ import dev.stator.core.wire.SplitMessage.Finding;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
@@ -40,29 +40,26 @@ final class Reports {
     /** Of the hottest partitions, told each second. */
     private static final int FINDINGS_MAX = 256;
 
-    private final Address address;
-    private final ShardPort port;
-    private final PeerWatch peers;
+    private final ShardContext shard;
     private final RouteReporter routes = new RouteReporter();
     private final Census census;
     private final LeadershipReturn leaderships = new LeadershipReturn();
     private final Map<GroupId, Finding> findings = new TreeMap<>();
     private long nextNanos;
 
-    Reports(Address address, ShardPort port, PeerWatch peers, long nowNanos) {
-        this.address = address;
-        this.port = port;
-        this.peers = peers;
-        this.nextNanos = nowNanos;
+    Reports(ShardContext shard) {
+        this.shard = shard;
+        this.nextNanos = shard.nowNanos();
         this.census =
                 new Census(
                         (range, collector, done, damaged) ->
-                                port.scanStore(
-                                        new ShardPort.StoreScan(range, true, collector),
-                                        done,
-                                        damaged),
-                        () -> port.splitLimits().sizeBytes(),
-                        nowNanos);
+                                shard.port()
+                                        .scanStore(
+                                                new ShardPort.StoreScan(range, true, collector),
+                                                done,
+                                                damaged),
+                        () -> shard.port().splitLimits().sizeBytes(),
+                        shard.nowNanos());
     }
 
     /** Which groups the shard leads, and which replicas it has. */
@@ -70,9 +67,18 @@ final class Reports {
         return routes;
     }
 
-    void leadsNoMore(GroupId group) {
-        routes.leadsNoMore(group);
-        census.forget(group);
+    void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads) {
+        if (leads) {
+            routes.leads(
+                    new GroupRoute(
+                            replica.id(),
+                            shard.address().node(),
+                            replica.group().configuration().members(),
+                            ballot.round()));
+        } else {
+            routes.leadsNoMore(replica.id());
+            census.forget(replica.id());
+        }
     }
 
     /** Of a group's items when they were counted last; empty where this shard has not. */
@@ -104,7 +110,7 @@ final class Reports {
     }
 
     void onTick(NavigableMap<GroupId, HostedReplica> replicas, long nowNanos) {
-        census.onTick(replicas, HostedReplica::storage, nowNanos);
+        census.onTick(replicas, CountedReplica::new, nowNanos);
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + REPORT_NANOS;
             PushRoutes slice = routes.nextRoutes();
@@ -114,7 +120,8 @@ final class Reports {
             tellAdmins(routes.nextReplicas());
             tellAdmins(census.nextCounted());
             tellFindings();
-            leaderships.look(led(slice, replicas), nowNanos);
+            leaderships.look(
+                    led(slice, replicas).stream().map(LeadershipReturn::led).toList(), nowNanos);
         }
     }
 
@@ -125,7 +132,7 @@ final class Reports {
                 .limit(FINDINGS_MAX)
                 .forEach(told::add);
         findings.clear();
-        if (!told.isEmpty() && port.featureLevel() >= FeatureLevel.SPLITS) {
+        if (!told.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
             tellAdmins(new SplitMessage.FindingsTold(told));
         }
     }
@@ -158,7 +165,7 @@ final class Reports {
     private void tellMemDs(PushRoutes told, Map<GroupId, HostedReplica> replicas) {
         List<MadeSplit> splits =
                 led(told, replicas).stream().flatMap(parent -> lastSplit(parent).stream()).toList();
-        if (!splits.isEmpty() && port.featureLevel() >= FeatureLevel.SPLITS_ANNOUNCED) {
+        if (!splits.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS_ANNOUNCED) {
             tellMemDs(new PushSplits(splits));
         }
         tellMemDs(told);
@@ -180,14 +187,14 @@ final class Reports {
     }
 
     private void tellMemDs(Message message) {
-        for (NodeId node : peers.memDsNodes()) {
-            port.send(new Envelope(address, Address.memDs(node), message));
+        for (NodeId node : shard.peers().memDsNodes()) {
+            shard.send(Address.memDs(node), message);
         }
     }
 
     private void tellAdmins(Message message) {
-        for (NodeId node : peers.storageNodes()) {
-            port.send(new Envelope(address, Address.admin(node), message));
+        for (NodeId node : shard.peers().storageNodes()) {
+            shard.send(Address.admin(node), message);
         }
     }
 }

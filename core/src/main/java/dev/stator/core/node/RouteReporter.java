@@ -40,7 +40,7 @@ final class RouteReporter {
     private GroupId replicasTold = START;
 
     /** This node leads the group, or leads it with other members. */
-    public void leads(GroupRoute route) {
+    void leads(GroupRoute route) {
         GroupRoute before = led.put(route.group(), route);
         if (!route.equals(before)) {
             news.put(route.group(), route);
@@ -48,18 +48,18 @@ final class RouteReporter {
     }
 
     /** This node does not lead the group any more. Who does will tell. */
-    public void leadsNoMore(GroupId group) {
+    void leadsNoMore(GroupId group) {
         led.remove(group);
         news.remove(group);
     }
 
     /** A replica of the group is on this node's disk. */
-    public void holds(GroupId group) {
+    void holds(GroupId group) {
         held.add(group);
     }
 
     /** No replica of the group is on this node's disk any more. */
-    public void holdsNoMore(GroupId group) {
+    void holdsNoMore(GroupId group) {
         held.remove(group);
         leadsNoMore(group);
     }
@@ -86,7 +86,7 @@ final class RouteReporter {
     }
 
     /** What changed since the last time; empty if nothing did. For every MemDS and auto-admin. */
-    public Optional<PushRoutes> takeNews() {
+    Optional<PushRoutes> takeNews() {
         if (news.isEmpty()) {
             return Optional.empty();
         }
@@ -98,7 +98,7 @@ final class RouteReporter {
     }
 
     /** The next slice of what this node leads. For every MemDS and auto-admin. */
-    public PushRoutes nextRoutes() {
+    PushRoutes nextRoutes() {
         int size = sliceGroups(led.size());
         List<GroupRoute> routes = new ArrayList<>();
         var rest = routesTold == null ? led : led.tailMap(routesTold, false);
@@ -113,7 +113,7 @@ final class RouteReporter {
     }
 
     /** The next slice of what this node holds. For every auto-admin. */
-    public ReplicasHeld nextReplicas() {
+    ReplicasHeld nextReplicas() {
         int size = sliceGroups(held.size());
         List<GroupId> groups = new ArrayList<>();
         for (GroupId group : held.tailSet(replicasTold, false)) {

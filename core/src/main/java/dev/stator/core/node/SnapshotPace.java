@@ -84,7 +84,7 @@ final class SnapshotPace {
 
     private static long after(long dueNanos, long pauseNanos, long nowNanos) {
         // A tick comes late, and that is not to add to the pause.
-        long earliest = nowNanos - StorageShard.TICK_NANOS;
+        long earliest = nowNanos - ShardContext.TICK_NANOS;
         return (dueNanos - earliest > 0 ? dueNanos : earliest) + pauseNanos;
     }
 

@@ -21,7 +21,9 @@ final class SnapshotReceiver {
     /** For how many stalls' time a part waits for its replica to be asked to join again. */
     static final int STALLS_UNTIL_REMOVAL = 4;
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final SnapshotPace pace;
+    private final KeyOwnership ownership;
 
     /** In the order of their turns. */
     private final SequencedMap<GroupId, IncomingSnapshot> incoming = new LinkedHashMap<>();
@@ -34,9 +36,19 @@ final class SnapshotReceiver {
     private final long removalAtNanos;
     private long takenBytes;
 
-    SnapshotReceiver(StorageShard shard) {
+    SnapshotReceiver(ShardContext shard, SnapshotPace pace, KeyOwnership ownership) {
         this.shard = shard;
+        this.pace = pace;
+        this.ownership = ownership;
         this.removalAtNanos = shard.nowNanos() + STALLS_UNTIL_REMOVAL * shard.timing().stallNanos();
+    }
+
+    SnapshotPace pace() {
+        return pace;
+    }
+
+    KeyOwnership ownership() {
+        return ownership;
     }
 
     /** What the store holds at the start. */
@@ -59,7 +71,7 @@ final class SnapshotReceiver {
                 .forEach(left -> orphans.put(left.group(), left));
         former.stream()
                 .filter(left -> !orphans.containsKey(left.group()))
-                .forEach(shard.tenants()::remove);
+                .forEach(ownership::remove);
     }
 
     /** Another replica is about to delete keys that parts without a replica may have. */
@@ -68,7 +80,7 @@ final class SnapshotReceiver {
             if (orphan.tableId() == other.tableId()
                     && orphan.range().intersect(other.range()).isPresent()
                     && found.remove(orphan.group()) != null) {
-                shard.tenants().markVoid(orphan.group());
+                ownership.markVoid(orphan.group());
             }
         }
     }
@@ -84,7 +96,7 @@ final class SnapshotReceiver {
         if ((replica.stopped() || !cursor.isStart())
                 && replica.descriptorAt(cursor.state()).range().contains(key)) {
             forget(replica.id());
-            shard.tenants().markVoid(replica.id());
+            ownership.markVoid(replica.id());
         }
     }
 
@@ -110,7 +122,7 @@ final class SnapshotReceiver {
             if (stored == null || replica.isUsable()) {
                 stored = SnapshotCursor.START;
             }
-            snapshot = new IncomingSnapshot(shard, replica, stored);
+            snapshot = new IncomingSnapshot(shard, this, replica, stored);
             incoming.put(replica.id(), snapshot);
         }
         if (message instanceof SnapshotMessage.SnapshotOffer offer) {
@@ -160,7 +172,7 @@ final class SnapshotReceiver {
             List<ReplicaDescriptor> unwanted = List.copyOf(orphans.values());
             found.keySet().removeAll(orphans.keySet());
             orphans.clear();
-            unwanted.forEach(shard.tenants()::remove);
+            unwanted.forEach(ownership::remove);
         }
     }
 

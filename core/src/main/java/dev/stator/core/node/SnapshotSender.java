@@ -4,37 +4,53 @@ import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** The snapshots that a shard sends, and the views of the store that they are read from. */
 final class SnapshotSender {
     /** Copies that one shard sends at a time; others wait to be asked for again. */
     static final int TRANSFERS_MAX = 2;
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final SnapshotPace pace;
+    private final StoreViews views;
+    private final SplitApplier splits;
     private final Map<Target, SnapshotTransfer> transfers = new LinkedHashMap<>();
-    private final Set<SnapshotView> views = new LinkedHashSet<>();
     private long nextId;
 
     private record Target(GroupId group, NodeId follower) {}
 
-    SnapshotSender(StorageShard shard) {
+    SnapshotSender(ShardContext shard, SnapshotPace pace, StoreViews views, SplitApplier splits) {
         this.shard = shard;
+        this.pace = pace;
+        this.views = views;
+        this.splits = splits;
         this.nextId = shard.leases().incarnation() << 32;
+    }
+
+    SnapshotPace pace() {
+        return pace;
+    }
+
+    StoreViews views() {
+        return views;
+    }
+
+    SplitApplier splits() {
+        return splits;
     }
 
     /** The follower lacks items, or what the log no longer holds. */
     void offer(HostedReplica replica, NodeId follower) {
         Target target = new Target(replica.id(), follower);
         if (replica.storage().appliedLsn() >= replica.group().snapshotNotBelow(follower)
-                && !shard.splits().holdsSnapshotBack(replica)
+                && !splits.holdsSnapshotBack(replica)
                 && !transfers.containsKey(target)
                 && transfers.size() < TRANSFERS_MAX
                 && shard.logs().hasRoom()) {
-            SnapshotTransfer transfer = new SnapshotTransfer(shard, replica, follower, nextId++);
+            SnapshotTransfer transfer =
+                    new SnapshotTransfer(shard, this, replica, follower, nextId++);
             transfers.put(target, transfer);
             transfer.begin();
         }
@@ -52,17 +68,6 @@ final class SnapshotSender {
         transfers.remove(new Target(group, follower));
     }
 
-    SnapshotView openView() {
-        SnapshotView view = shard.port().viewStore();
-        views.add(view);
-        return view;
-    }
-
-    void closeView(SnapshotView view) {
-        views.remove(view);
-        view.close();
-    }
-
     /** Whether none is being sent. */
     boolean isEmpty() {
         return transfers.isEmpty();
@@ -76,8 +81,7 @@ final class SnapshotSender {
 
     /** Closes every view; nothing reads them any more. */
     void close() {
-        views.forEach(SnapshotView::close);
-        views.clear();
+        views.closeAll();
         transfers.clear();
     }
 }

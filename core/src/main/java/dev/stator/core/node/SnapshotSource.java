@@ -44,7 +44,7 @@ final class SnapshotSource {
     }
 
     private final HostedReplica replica;
-    private final StorageShard shard;
+    private final StoreViews views;
     private final LogReplay replay;
     private final int chunkBytes;
     private SnapshotView view;
@@ -61,12 +61,12 @@ final class SnapshotSource {
 
     private boolean ended;
 
-    SnapshotSource(HostedReplica replica, StorageShard shard) {
+    SnapshotSource(HostedReplica replica, StoreViews views, int chunkBytes) {
         this.replica = replica;
-        this.shard = shard;
+        this.views = views;
         this.replay = new LogReplay(replica.descriptor());
-        this.chunkBytes = shard.limits().snapshotChunkBytes();
-        this.view = shard.snapshots().sender().openView();
+        this.chunkBytes = chunkBytes;
+        this.view = views.open();
         this.viewed = view.position(replica.id());
         this.countedLsn = viewed.appliedLsn();
     }
@@ -121,8 +121,8 @@ final class SnapshotSource {
             grownBytes += replica.group().entry(++countedLsn).sizeBytes();
         }
         if (grownBytes >= (long) CHUNKS_PER_VIEW * chunkBytes) {
-            shard.snapshots().sender().closeView(view);
-            view = shard.snapshots().sender().openView();
+            views.close(view);
+            view = views.open();
             viewed = view.position(replica.id());
             countedLsn = viewed.appliedLsn();
             grownBytes = 0;
@@ -227,7 +227,7 @@ final class SnapshotSource {
         private boolean isStillWanted() {
             reading = false;
             if (ended) {
-                shard.snapshots().sender().closeView(view);
+                views.close(view);
             }
             return !ended;
         }
@@ -237,7 +237,7 @@ final class SnapshotSource {
     void end() {
         ended = true;
         if (!reading) {
-            shard.snapshots().sender().closeView(view);
+            views.close(view);
         }
     }
 }

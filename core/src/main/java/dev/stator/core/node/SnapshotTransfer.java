@@ -1,7 +1,6 @@
 package dev.stator.core.node;
 
 import dev.stator.core.store.StoreWrite;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage;
@@ -35,7 +34,9 @@ final class SnapshotTransfer {
     /** Rows that are only read count for this part of their bytes in the shard's pace. */
     private static final int CHECKED_PART = 8;
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final SnapshotSender sender;
+    private final SnapshotPace pace;
     private final HostedReplica replica;
     private final NodeId follower;
     private final long id;
@@ -58,8 +59,15 @@ final class SnapshotTransfer {
     private long sentAtNanos;
     private long progressAtNanos;
 
-    SnapshotTransfer(StorageShard shard, HostedReplica replica, NodeId follower, long id) {
+    SnapshotTransfer(
+            ShardContext shard,
+            SnapshotSender sender,
+            HostedReplica replica,
+            NodeId follower,
+            long id) {
         this.shard = shard;
+        this.sender = sender;
+        this.pace = sender.pace();
         this.replica = replica;
         this.follower = follower;
         this.id = id;
@@ -102,16 +110,16 @@ final class SnapshotTransfer {
         } else if (replica.storage().isDamaged()) {
             end();
         } else {
-            check = new SnapshotSource(replica, shard);
+            check =
+                    new SnapshotSource(
+                            replica, sender.views(), shard.limits().snapshotChunkBytes());
             checkOn();
         }
     }
 
     private void checkOn() {
         SnapshotSource read = check;
-        if (read != null
-                && !read.isReading()
-                && shard.snapshots().pace().allowsSending(shard.nowNanos())) {
+        if (read != null && !read.isReading() && pace.allowsSending(shard.nowNanos())) {
             read.readRows(
                     shard.limits().snapshotChunkBytes(),
                     piece -> onChecked(read, piece),
@@ -122,7 +130,7 @@ final class SnapshotTransfer {
     private void onChecked(SnapshotSource read, SnapshotSource.Piece piece) {
         progressAtNanos = shard.nowNanos();
         long bytes = StoreWrite.sizeBytes(piece.writes()) / CHECKED_PART;
-        shard.snapshots().pace().spendOnSending(bytes, shard.nowNanos());
+        pace.spendOnSending(bytes, shard.nowNanos());
         if (!maySend()) {
             end();
         } else if (piece.isLast()) {
@@ -135,11 +143,12 @@ final class SnapshotTransfer {
     }
 
     private boolean maySend() {
-        return replica.isUsable() && replica.leads() && !shard.splits().awaitsSecondStore(replica);
+        return replica.isUsable() && replica.leads() && !sender.splits().awaitsSecondStore(replica);
     }
 
     private void sendFrom(SnapshotCursor held) {
-        SnapshotSource opened = new SnapshotSource(replica, shard);
+        SnapshotSource opened =
+                new SnapshotSource(replica, sender.views(), shard.limits().snapshotChunkBytes());
         source = opened;
         progressAtNanos = shard.nowNanos();
         replica.group().snapshotBegins(follower, opened.resume(held));
@@ -172,7 +181,7 @@ final class SnapshotTransfer {
                 end();
             } else if (from.hasChanges()) {
                 send(from.readChanges());
-            } else if (!hasSpans || shard.snapshots().pace().allowsSending(shard.nowNanos())) {
+            } else if (!hasSpans || pace.allowsSending(shard.nowNanos())) {
                 from.readRows(rowBytes(), piece -> onRows(from, piece), this::end);
             } else {
                 return;
@@ -182,18 +191,16 @@ final class SnapshotTransfer {
 
     private int rowBytes() {
         int chunkBytes = shard.limits().snapshotChunkBytes();
-        return hasSpans
-                ? shard.snapshots().pace().rowBytes(chunkBytes, shard.nowNanos())
-                : chunkBytes;
+        return hasSpans ? pace.rowBytes(chunkBytes, shard.nowNanos()) : chunkBytes;
     }
 
     private void onRows(SnapshotSource from, SnapshotSource.Piece piece) {
-        if (shard.snapshots().pace().isBusy(shard.nowNanos())
+        if (pace.isBusy(shard.nowNanos())
                 && shard.port().featureLevel() >= FeatureLevel.SHARED_PACE) {
             send(new SnapshotMessage.SenderBusy(replica.id(), id));
         }
         long bytes = StoreWrite.sizeBytes(piece.writes());
-        shard.snapshots().pace().spendOnSending(bytes, shard.nowNanos());
+        pace.spendOnSending(bytes, shard.nowNanos());
         allRead = piece.isLast();
         Optional<LogEntry> end = replica.partition().endOfChanges();
         if (allRead && end.isPresent()) {
@@ -237,7 +244,7 @@ final class SnapshotTransfer {
 
     private void send(SnapshotMessage message) {
         sentAtNanos = shard.nowNanos();
-        shard.port().send(new Envelope(shard.address(), shard.storageOf(follower), message));
+        shard.send(shard.storageOf(follower), message);
     }
 
     void onTick() {
@@ -264,7 +271,7 @@ final class SnapshotTransfer {
             return;
         }
         ended = true;
-        shard.snapshots().sender().ended(replica.id(), follower);
+        sender.ended(replica.id(), follower);
         replica.group().snapshotEnds(follower);
         shard.wake(replica); // Its writers may wait for that.
         if (source != null) {

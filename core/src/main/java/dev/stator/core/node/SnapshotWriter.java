@@ -65,13 +65,14 @@ final class SnapshotWriter {
      * @param failed called where a file cannot be written; this writer is to be ended then
      */
     SnapshotWriter(
-            StorageShard shard,
+            ShardContext shard,
+            KeyOwnership ownership,
             ReplicaDescriptor descriptor,
             SnapshotCursor from,
             Runnable failed) {
         this.port = shard.port();
         this.descriptor = descriptor;
-        this.ranges = shard.tenants().vacate(descriptor);
+        this.ranges = ownership.vacate(descriptor);
         this.chunkBytes = shard.limits().snapshotChunkBytes();
         this.failed = failed;
         this.stored = from;

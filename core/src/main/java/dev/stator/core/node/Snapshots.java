@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 record Snapshots(
         SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace pace, Repairs repairs) {
 
-    Snapshots(StorageShard shard) {
-        this(
-                new SnapshotSender(shard),
-                new SnapshotReceiver(shard),
-                new SnapshotPace(shard.nowNanos()),
-                new Repairs(shard));
+    static Snapshots create(ShardContext shard, KeyOwnership ownership, SplitApplier splits) {
+        SnapshotPace pace = new SnapshotPace(shard.nowNanos());
+        StoreViews views = new StoreViews(shard.port());
+        SnapshotReceiver receiver = new SnapshotReceiver(shard, pace, ownership);
+        return new Snapshots(
+                new SnapshotSender(shard, pace, views, splits),
+                receiver,
+                pace,
+                new Repairs(shard, pace, views, ownership, receiver));
     }
 
     /**

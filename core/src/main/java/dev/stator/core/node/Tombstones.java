@@ -5,6 +5,7 @@ import dev.stator.core.format.ReplicaRecord.Dropped;
 import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * What a shard knows of replicas that it has dropped, so that no late request brings back a member
@@ -32,8 +34,10 @@ final class Tombstones {
     /** From one flush of the store for the sake of tombstones to the next. */
     static final long FLUSH_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final StorageShard shard;
+    private final ShardContext shard;
     private final LogTickets tickets;
+    private final KeyOwnership ownership;
+    private final Predicate<GroupId> isPresent;
 
     /** Also of a replica that joins, until it has its first log. */
     private final NavigableMap<GroupId, Dropped> dropped = new TreeMap<>();
@@ -44,9 +48,14 @@ final class Tombstones {
     private GroupRanges ended = GroupRanges.NONE;
     private long flushAtNanos;
 
-    Tombstones(StorageShard shard, LogTickets tickets) {
+    /**
+     * @param isPresent tells whether a group has a replica or a partial snapshot on this shard
+     */
+    Tombstones(ShardContext shard, KeyOwnership ownership, Predicate<GroupId> isPresent) {
         this.shard = shard;
-        this.tickets = tickets;
+        this.tickets = shard.tickets();
+        this.ownership = ownership;
+        this.isPresent = isPresent;
         this.flushAtNanos = shard.nowNanos();
     }
 
@@ -83,10 +92,10 @@ final class Tombstones {
     ReplicaRecord.Left leftTo(ReplicaDescriptor joining) {
         GroupId group = joining.group();
         if (!dropped.containsKey(group)) {
-            shard.tenants().awaitsLog(group);
+            ownership.awaitsLog(group);
             write(
                     new Dropped(joining, Optional.of(ReplicaRecord.Left.NOTHING)),
-                    () -> shard.tenants().logged(group));
+                    () -> ownership.logged(group));
         }
         return find(group).flatMap(Dropped::left).orElseThrow();
     }
@@ -98,11 +107,13 @@ final class Tombstones {
 
     /** The items go once the tombstone is durable: a log cannot be replayed without them. */
     void bury(HostedReplica replica, Optional<ReplicaRecord.Left> left) {
+        Invariants.check(
+                replica.stopped(), "only a stopped replica gets a tombstone", replica.id(), left);
         leaving.add(replica.id());
         write(
                 new Dropped(replica.descriptor(), left),
                 () -> {
-                    shard.tenants().remove(replica);
+                    ownership.remove(replica);
                     leaving.remove(replica.id());
                 });
     }
@@ -144,15 +155,17 @@ final class Tombstones {
 
     /** For good, and the store was told to delete all of it. */
     private boolean isGone(GroupId group) {
-        return ended.contains(group)
-                && !leaving.contains(group)
-                && !shard.hosts(group)
-                && !shard.snapshots().receiver().keepsPartOf(group);
+        return ended.contains(group) && !leaving.contains(group) && !isPresent.test(group);
     }
 
     private void forget(List<GroupId> gone) {
         checkpoint(ReplicaRecord.Ended.key(shard.address().instance()));
         for (GroupId group : gone) {
+            Invariants.check(
+                    ended.contains(group),
+                    "only the tombstone of an ended group is forgotten",
+                    group,
+                    ended);
             if (dropped.remove(group) != null) {
                 tickets.append(group, new ReplicaRecord.Forgotten(), null, shard.nowNanos());
             }

@@ -29,7 +29,8 @@ final class UntakenLog {
     static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final HostedReplica replica;
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final Backlogs backlogs;
     private State state = State.RELEASED;
     private long heldSinceNanos;
     private long heldToLsn;
@@ -43,9 +44,10 @@ final class UntakenLog {
         WRITING
     }
 
-    UntakenLog(HostedReplica replica, StorageShard shard) {
+    UntakenLog(HostedReplica replica, ShardContext shard, Backlogs backlogs) {
         this.replica = replica;
         this.shard = shard;
+        this.backlogs = backlogs;
     }
 
     /** Whether a cut waits, for which the group is to be given ticks. */
@@ -85,7 +87,7 @@ final class UntakenLog {
     }
 
     private void write(long toLsn) {
-        if (!shard.backlogs().keepForIndexes(replica, toLsn)) {
+        if (!backlogs.keepForIndexes(replica, toLsn)) {
             notWritten(toLsn);
             return;
         }
@@ -137,11 +139,9 @@ final class UntakenLog {
             then.accept(page);
             return;
         }
-        shard.backlogs()
-                .read(
-                        new Backlogs.Reader(group.id(), node, index),
-                        new Stretch(
-                                afterLsn, Math.min(toLsn, group.baseLsn()), FeedHost.PAGE_BYTES),
-                        then);
+        backlogs.read(
+                new Backlogs.Reader(group.id(), node, index),
+                new Stretch(afterLsn, Math.min(toLsn, group.baseLsn()), FeedHost.PAGE_BYTES),
+                then);
     }
 }

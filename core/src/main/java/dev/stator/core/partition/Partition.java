@@ -83,7 +83,7 @@ public final class Partition {
     private final TableRules rules;
     private final IndexTarget target;
     private final Expiry expiry;
-    private final Splitter splitter;
+    private final SplitProposer splitProposer;
 
     private boolean readsRows;
     private boolean changesRecords;
@@ -128,11 +128,11 @@ public final class Partition {
         this.takenLsn = appliedLsn;
         this.state = PartitionState.decode(state);
         this.encodedState = this.state.encode();
-        this.splitter =
-                new Splitter(
+        this.splitProposer =
+                new SplitProposer(
                         this,
                         host,
-                        new Splitter.Parts(serving, writes, ownCommands, rules, target));
+                        new SplitProposer.Parts(serving, writes, ownCommands, rules, target));
         writes.timestamps().deleted(this.state.maxDeleteMicros());
         narrow();
     }
@@ -159,8 +159,8 @@ public final class Partition {
         return state.splits();
     }
 
-    public Splitter splitter() {
-        return splitter;
+    public SplitProposer splitProposer() {
+        return splitProposer;
     }
 
     /** Up to where the store holds the effects of the log. */
@@ -175,7 +175,7 @@ public final class Partition {
 
     /** Takes a request; it is answered exactly once, now or later, through the host. */
     public void handle(Caller caller, PartitionRequest<?> asked) {
-        if (splitter.holdsBack(caller, asked)) {
+        if (splitProposer.holdsBack(caller, asked)) {
             return;
         }
         switch (asked) {
@@ -261,7 +261,7 @@ public final class Partition {
             writes.abandon(state.maxDeleteMicros());
             ownCommands.abandon();
             expiry.stop();
-            splitter.abandon();
+            splitProposer.abandon();
         }
     }
 

@@ -80,7 +80,7 @@ class BacklogsTest extends FollowerFixture {
         hear(B, C);
         cut(PLAIN);
 
-        nowNanos += 2 * shard.timing().leaseNanos();
+        nowNanos += 2 * context().timing().leaseNanos();
         cut(PLAIN);
 
         assertThat(kept()).containsExactly(4L);
@@ -149,7 +149,7 @@ class BacklogsTest extends FollowerFixture {
     }
 
     private void read(GroupId group, long afterLsn, List<List<LogEntry>> runs) {
-        shard.backlogs()
+        backlogs()
                 .read(
                         new Backlogs.Reader(group, C, TableId.NONE),
                         new Stretch(afterLsn, 3, 1 << 20),

@@ -78,9 +78,9 @@ class HeatTest {
 
     @Test
     void aCollectionWithLocalIndexesIsNeverDivided() {
-        assertThat(SplitKeys.between(key(0, 1), key(0, 2), true)).isEmpty();
+        assertThat(SplitPoints.between(key(0, 1), key(0, 2), true)).isEmpty();
         List<PlacementKey> two = Stream.of(key(0, 1), key(1, 1)).sorted().toList();
-        assertThat(SplitKeys.between(two.getFirst(), two.getLast(), true).orElseThrow())
+        assertThat(SplitPoints.between(two.getFirst(), two.getLast(), true).orElseThrow())
                 .isGreaterThan(two.getFirst())
                 .isLessThan(two.getLast());
     }

@@ -130,8 +130,8 @@ class LastCopyTest {
     void nothingVoidsOrDeletesWhatAReplicaHolds() {
         List<Consumer<StorageShard>> mistakes =
                 List.of(
-                        shard -> shard.tenants().markVoid(ModelGroup.ID),
-                        shard -> shard.tenants().vacate(ModelGroup.REPLICA),
+                        shard -> shard.parts().ownership.markVoid(ModelGroup.ID),
+                        shard -> shard.parts().ownership.vacate(ModelGroup.REPLICA),
                         shard -> storage(shard).giveUpForLog(),
                         shard -> storage(shard).giveUpForSnapshot(ModelGroup.ITEMS));
         ModelGroup group = new ModelGroup(1, FeatureLevel.HIGHEST);
@@ -143,6 +143,6 @@ class LastCopyTest {
     }
 
     private static ReplicaStorage storage(StorageShard shard) {
-        return shard.member(ModelGroup.ID).orElseThrow().storage();
+        return shard.parts().member(ModelGroup.ID).orElseThrow().storage();
     }
 }

@@ -47,12 +47,12 @@ class LogReplicaStartTest extends ShardFixture {
         startLog();
         StorageShard next =
                 new StorageShard(
-                        new StorageShard.Setup(
+                        new ShardSetup(
                                 A, List.of(A, B, C), 0, 2, Timing.DEFAULT, Limits.DEFAULT, 0, 0),
                         new ShardEffects(),
                         0);
         for (ReplicaRecord record : effects.logged) {
-            next.recover(GROUP, ReplicaRecordCodec.encode(record));
+            next.logged().recover(GROUP, ReplicaRecordCodec.encode(record));
         }
         next.start(Map.of(GROUP.value(), StorePosition.VOID), 0);
         ReplicaStatus status = next.status(0).getFirst();

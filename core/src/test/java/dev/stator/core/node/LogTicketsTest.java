@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LogTicketsTest extends ShardFixture {
-    private final Intake intake = shard.intake();
+    private final Intake intake = context().intake();
     private final LogTickets tickets = new LogTickets(effects, intake);
     private final List<String> durable = new ArrayList<>();
 

@@ -52,13 +52,12 @@ final class ModelNode implements ShardPort {
             return;
         }
         var setup =
-                new StorageShard.Setup(
-                        id, ModelGroup.NODES, 0, ++run, Timing.DEFAULT, group.limits, 0, 0);
+                new ShardSetup(id, ModelGroup.NODES, 0, ++run, Timing.DEFAULT, group.limits, 0, 0);
         StorageShard started = new StorageShard(setup, this, group.nowNanos);
         shard = started;
         records = 0;
         isVoid = store.present.position.isVoid();
-        log.forEach(record -> started.recover(ModelGroup.ID, record));
+        log.forEach(record -> started.logged().recover(ModelGroup.ID, record));
         started.start(Map.of(ModelGroup.ID.value(), store.present.position), group.nowNanos);
         started.host(ModelGroup.REPLICA);
         tick();

@@ -114,7 +114,7 @@ class ReplicaLossTest extends ShardFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aReplicaOfAGroupWhoseLogWasLostIsNoVoter(boolean joins) {
-        shard.logsLostUpTo(GROUP);
+        shard.logged().logsLostUpTo(GROUP);
         shard.start(Map.of(), 0);
         if (joins) {
             deliver(B, new MembershipMessage.JoinGroup(replica(B, C)));
@@ -206,9 +206,10 @@ class ReplicaLossTest extends ShardFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void whatAStoreHeldCountsUnlessItsPositionIsVoid(boolean lost) {
-        shard.recover(GROUP, hosted());
+        shard.logged().recover(GROUP, hosted());
         GroupRecord entries = new GroupRecord.Appended(accept(0, 3, 0).entries());
-        shard.recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
+        shard.logged()
+                .recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
         shard.start(Map.of(GROUP.value(), lost ? StorePosition.VOID : applied(1)), 0);
         ReplicaStatus status = shard.status(0).getFirst();
         assertThat(status.whole()).isEqualTo(!lost);
@@ -218,9 +219,10 @@ class ReplicaLossTest extends ShardFixture {
     /** The group may be idle from then on. */
     @Test
     void afterARestartAReplicaThatHasAllIsRead() {
-        shard.recover(GROUP, hosted());
+        shard.logged().recover(GROUP, hosted());
         GroupRecord entries = new GroupRecord.Appended(accept(0, 0, 0).entries());
-        shard.recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
+        shard.logged()
+                .recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
         shard.start(Map.of(GROUP.value(), applied(1)), 0);
         deliver(B, new Message.BetweenNodes(new NodeMessage.Heartbeat(1, 1, 0, List.of())));
         deliver(B, said(new GroupMessage.Accept(LED, 1, LED, List.of(), 1, 0, 1)));
@@ -313,7 +315,7 @@ class ReplicaLossTest extends ShardFixture {
 
     @Test
     void aPieceOfASnapshotIsNoLargerThanItMayBe() {
-        int bytesMax = shard.limits().snapshotChunkBytes();
+        int bytesMax = context().limits().snapshotChunkBytes();
         for (byte row = 0; row < 20; row++) {
             byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + row)));
             effects.rows.put(key, new byte[bytesMax / 4]);
@@ -377,8 +379,8 @@ class ReplicaLossTest extends ShardFixture {
     @Test
     void whereTheChangeLogWasLostThatOfFormerReplicasIsMissingToo() {
         var dropped = new ReplicaRecord.Dropped(replica(A, B, C), Optional.empty());
-        shard.recover(GROUP, ReplicaRecordCodec.encode(dropped));
-        shard.markLostChanges(Map.of(GROUP.value(), applied(12)));
+        shard.logged().recover(GROUP, ReplicaRecordCodec.encode(dropped));
+        shard.logged().markLostChanges(Map.of(GROUP.value(), applied(12)));
         assertThat(effects.logBegins).containsExactly(12L);
     }
 
@@ -391,9 +393,12 @@ class ReplicaLossTest extends ShardFixture {
             var replica =
                     new ReplicaDescriptor(
                             group, group.value(), KeyRange.ALL, replica(A, B, C).members());
-            shard.recover(
-                    group, ReplicaRecordCodec.encode(new ReplicaRecord.Hosted(replica, empty)));
-            shard.recover(group, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
+            shard.logged()
+                    .recover(
+                            group,
+                            ReplicaRecordCodec.encode(new ReplicaRecord.Hosted(replica, empty)));
+            shard.logged()
+                    .recover(group, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
         }
         shard.start(Map.of(GROUP.value(), applied(3), OTHER_GROUP.value(), applied(4)), 0);
         assertThat(effects.keptInLog).extracting(LogEntry::lsn).containsExactly(2L, 3L, 2L, 3L, 4L);
@@ -414,9 +419,10 @@ class ReplicaLossTest extends ShardFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theChangeLogIsToldWhereTheChangesEndThatAReplicaHad(boolean removed) {
-        shard.recover(GROUP, hosted());
+        shard.logged().recover(GROUP, hosted());
         GroupRecord entries = new GroupRecord.Appended(accept(0, 0, 0).entries());
-        shard.recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
+        shard.logged()
+                .recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
         shard.start(Map.of(GROUP.value(), applied(1)), 0);
         assertThat(effects.keptInLog).isEmpty();
         if (removed) {

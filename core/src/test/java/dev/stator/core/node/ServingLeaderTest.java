@@ -27,7 +27,7 @@ class ServingLeaderTest extends ServingFixture {
             put();
             holdAll(B, C);
         }
-        SnapshotPace pace = shard.snapshots().pace();
+        SnapshotPace pace = snapshots().pace();
         pace.spendOnSending(SendingRate.BYTES_PER_SECOND_MIN, 0);
         assertThat(pace.allows(SECOND_NANOS / 2)).isTrue();
         assertThat(pace.allowsSending(SECOND_NANOS / 2)).isFalse();

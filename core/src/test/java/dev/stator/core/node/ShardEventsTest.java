@@ -38,7 +38,7 @@ class ShardEventsTest extends ShardFixture {
     @Test
     void everyEventBringsTheTime() {
         shard.start(Map.of(), 1);
-        assertThat(shard.nowNanos()).isEqualTo(1);
+        assertThat(context().nowNanos()).isEqualTo(1);
         shard.host(replica(A, B, C));
         List<LongConsumer> events =
                 List.of(
@@ -55,7 +55,7 @@ class ShardEventsTest extends ShardFixture {
         for (int event = 0; event < events.size(); event++) {
             long now = 10L + event;
             events.get(event).accept(now);
-            assertThat(shard.nowNanos()).as("event %d", event).isEqualTo(now);
+            assertThat(context().nowNanos()).as("event %d", event).isEqualTo(now);
         }
     }
 

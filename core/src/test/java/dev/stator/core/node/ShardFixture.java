@@ -35,8 +35,7 @@ abstract class ShardFixture {
     final ShardEffects effects = new ShardEffects();
     final StorageShard shard =
             new StorageShard(
-                    new StorageShard.Setup(
-                            A, List.of(A, B, C), 0, 1, Timing.DEFAULT, Limits.DEFAULT, 0, 0),
+                    new ShardSetup(A, List.of(A, B, C), 0, 1, Timing.DEFAULT, Limits.DEFAULT, 0, 0),
                     effects,
                     0);
 
@@ -48,13 +47,37 @@ abstract class ShardFixture {
         return new ReplicaDescriptor(GROUP, 1, KeyRange.ALL, members);
     }
 
+    ShardContext context() {
+        return shard.parts().shard;
+    }
+
+    HostedReplicas replicas() {
+        return shard.parts().replicas;
+    }
+
+    KeyOwnership ownership() {
+        return shard.parts().ownership;
+    }
+
+    Snapshots snapshots() {
+        return shard.parts().snapshots;
+    }
+
+    Reports reports() {
+        return shard.parts().reports;
+    }
+
+    Backlogs backlogs() {
+        return shard.parts().backlogs();
+    }
+
     void deliver(NodeId from, Message message) {
         shard.onMessage(new Envelope(Address.storage(from), Address.storage(A), message), 0);
     }
 
     /** The replica of a group gives its items up, as for the first chunk of a snapshot. */
     void loseItems(GroupId group) {
-        shard.member(group).orElseThrow().storage().giveUpForSnapshot(Long.MAX_VALUE);
+        replicas().member(group).orElseThrow().storage().giveUpForSnapshot(Long.MAX_VALUE);
     }
 
     /** What the shard has sent to the node, and forgets all. */

@@ -247,7 +247,7 @@ class SnapshotReceivingTest extends ShardFixture {
         ReplicaRecord tombstone =
                 new ReplicaRecord.Dropped(
                         replica(A, B, C), Optional.of(ReplicaRecord.Left.NOTHING));
-        shard.recover(GROUP, ReplicaRecordCodec.encode(tombstone));
+        shard.logged().recover(GROUP, ReplicaRecordCodec.encode(tombstone));
         shard.start(Map.of(GROUP.value(), cursor(2).asPosition()), 0);
     }
 
@@ -455,7 +455,7 @@ class SnapshotReceivingTest extends ShardFixture {
     void aPartWhoseKeysAnotherReplicaClearsIsNoneAnyMore() {
         startWithAPart();
 
-        shard.tenants().remove(new ReplicaDescriptor(OTHER_GROUP, 1, KeyRange.ALL, List.of()));
+        ownership().remove(new ReplicaDescriptor(OTHER_GROUP, 1, KeyRange.ALL, List.of()));
         deliver(B, new MembershipMessage.JoinGroup(replica(A, B, C)));
 
         assertThat(effects.batches.getFirst().state()).isEqualTo(StorePosition.VOID.state());
@@ -473,7 +473,7 @@ class SnapshotReceivingTest extends ShardFixture {
 
     @Test
     void aSnapshotThatMakesNoMemberLeavesAVoidPosition() {
-        shard.logsLostUpTo(GROUP);
+        shard.logged().logsLostUpTo(GROUP);
         receive(0);
 
         deliver(B, new SnapshotChunk(GROUP, 1, 0, LSN, STATE, List.of(), true));

@@ -197,7 +197,7 @@ class SnapshotSendingTest extends ShardFixture {
             Objects.requireNonNull(view.then).run();
         }
         assertThat(lastChunk().snapshotId()).isBetween(1L << 32, 2L << 32);
-        assertThat(shard.newCallId()).isBetween(1L << 40, 2L << 40);
+        assertThat(context().newCallId()).isBetween(1L << 40, 2L << 40);
     }
 
     @Test
@@ -279,7 +279,7 @@ class SnapshotSendingTest extends ShardFixture {
     @Test
     void theLogIsKeptForASnapshotUntilItIsRefused() {
         long id = begin();
-        HostedReplica leader = shard.member(GROUP).orElseThrow();
+        HostedReplica leader = replicas().member(GROUP).orElseThrow();
         leader.leaveBehind(0);
         assertThat(leader.keptLog().forSnapshotBytes()).isPositive();
 
@@ -317,7 +317,7 @@ class SnapshotSendingTest extends ShardFixture {
     @Test
     void aShardSendsFewSnapshotsAtATimeAndOneToAMember() {
         sendSnapshot();
-        HostedReplica leader = shard.member(GROUP).orElseThrow();
+        HostedReplica leader = replicas().member(GROUP).orElseThrow();
         leader.snapshotNeeded(C);
         acceptOffers();
         assertThat(effects.views).hasSize(1);

@@ -66,22 +66,22 @@ class StorageShardTest extends ShardFixture {
 
     @Test
     void recordsWhoseIntroductionWentWithAnOldSegmentAreIgnored() {
-        shard.recover(GROUP, promised(4));
-        shard.recover(GROUP, hosted(5));
+        shard.logged().recover(GROUP, promised(4));
+        shard.logged().recover(GROUP, hosted(5));
         shard.start(Map.of(), 0);
         assertThat(shard.status(0)).singleElement().matches(status -> !status.stopped());
     }
 
     @Test
     void aLogThatNeverIntroducesAReplicaIsRefused() {
-        shard.recover(GROUP, promised(4));
+        shard.logged().recover(GROUP, promised(4));
         assertThatThrownBy(() -> shard.start(Map.of(), 0)).isInstanceOf(Invariants.Violation.class);
     }
 
     /** Other nodes may cut their logs once it does. */
     @Test
     void aReplicaTakesPartOnceTheChangeLogIsDurable() {
-        shard.recover(GROUP, hosted(1, 10, LED_BY_B));
+        shard.logged().recover(GROUP, hosted(1, 10, LED_BY_B));
         shard.start(Map.of(GROUP.value(), appliedUpTo(12)), 0);
         assertThat(effects.logBegins).containsExactly(12L);
         assertThat(effects.flushes).as("of the store, which wait for room").isEmpty();
@@ -92,8 +92,8 @@ class StorageShardTest extends ShardFixture {
 
     @Test
     void ofLostChangesThoseAreMissingThatTheLogHasNotAnyMore() {
-        shard.recover(GROUP, hosted(1, 10, LED_BY_B));
-        shard.markLostChanges(Map.of(GROUP.value(), appliedUpTo(12)));
+        shard.logged().recover(GROUP, hosted(1, 10, LED_BY_B));
+        shard.logged().markLostChanges(Map.of(GROUP.value(), appliedUpTo(12)));
         assertThat(effects.logBegins).containsExactly(10L);
     }
 
@@ -107,7 +107,7 @@ class StorageShardTest extends ShardFixture {
 
     @Test
     void whatArrivesBeforeTheStartDoesNotReplaceWhatTheLogHolds() {
-        shard.recover(GROUP, hosted(5));
+        shard.logged().recover(GROUP, hosted(5));
         shard.onMessage(
                 new Envelope(
                         Address.admin(B),
@@ -124,8 +124,8 @@ class StorageShardTest extends ShardFixture {
     /** Neither what it promised is forgotten, nor that it may have granted a lease. */
     @Test
     void aReplicaThatWasThereBeforeTheStartIsBoundByWhatItSaidThen() {
-        shard.recover(GROUP, hosted(5));
-        shard.recover(GROUP, promised(7));
+        shard.logged().recover(GROUP, hosted(5));
+        shard.logged().recover(GROUP, promised(7));
         shard.start(Map.of(), 0);
         Message inTheNextRound =
                 new Message.Replication(GROUP, new GroupMessage.Prepare(new Ballot(8, C), 0));
@@ -565,11 +565,10 @@ class StorageShardTest extends ShardFixture {
     /** Its entries in between are gone; a store that began anew is such a one. */
     @Test
     void aReplicaWhoseStoreIsBehindItsLogNeedsASnapshot() {
-        StorageShard.Setup setup =
-                new StorageShard.Setup(
-                        A, List.of(A, B, C), 0, 2, Timing.DEFAULT, Limits.DEFAULT, 0, 0);
+        ShardSetup setup =
+                new ShardSetup(A, List.of(A, B, C), 0, 2, Timing.DEFAULT, Limits.DEFAULT, 0, 0);
         StorageShard restarted = new StorageShard(setup, effects, 0);
-        restarted.recover(GROUP, hosted(1, 10, LED_BY_B));
+        restarted.logged().recover(GROUP, hosted(1, 10, LED_BY_B));
         restarted.start(Map.of(), 0);
         assertThat(isVoid()).isTrue();
         restarted.onMessage(
@@ -582,11 +581,11 @@ class StorageShardTest extends ShardFixture {
 
         StorageShard restarted =
                 new StorageShard(
-                        new StorageShard.Setup(
+                        new ShardSetup(
                                 A, List.of(A, B, C), 0, 2, Timing.DEFAULT, Limits.DEFAULT, 0, 0),
                         effects,
                         0);
-        restarted.recover(GROUP, hosted(0));
+        restarted.logged().recover(GROUP, hosted(0));
         restarted.start(
                 Map.of(GROUP.value(), new StorePosition(last.appliedLsn(), last.state())), 0);
         restarted.onMessage(
@@ -671,11 +670,12 @@ class StorageShardTest extends ShardFixture {
 
     @Test
     void whatADroppedReplicaHasLeftInTheStoreIsRemovedAtTheNextStart() {
-        shard.recover(GROUP, hosted(5));
-        shard.recover(
-                GROUP,
-                ReplicaRecordCodec.encode(
-                        new ReplicaRecord.Dropped(replica(A, B, C), Optional.empty())));
+        shard.logged().recover(GROUP, hosted(5));
+        shard.logged()
+                .recover(
+                        GROUP,
+                        ReplicaRecordCodec.encode(
+                                new ReplicaRecord.Dropped(replica(A, B, C), Optional.empty())));
         shard.start(Map.of(GROUP.value(), new StorePosition(3, STATE)), 0);
         assertThat(effects.batches).singleElement().matches(StoreBatch::removesPosition);
     }
@@ -692,11 +692,12 @@ class StorageShardTest extends ShardFixture {
 
     @Test
     void aGroupThatWasDroppedBeforeARestartIsNotHostedAgain() {
-        shard.recover(GROUP, hosted(5));
-        shard.recover(
-                GROUP,
-                ReplicaRecordCodec.encode(
-                        new ReplicaRecord.Dropped(replica(A, B, C), Optional.empty())));
+        shard.logged().recover(GROUP, hosted(5));
+        shard.logged()
+                .recover(
+                        GROUP,
+                        ReplicaRecordCodec.encode(
+                                new ReplicaRecord.Dropped(replica(A, B, C), Optional.empty())));
         shard.start(Map.of(), 0);
         deliver(B, new Message.HostReplica(2, replica(A, B, C)));
         assertThat(shard.status(0)).isEmpty();

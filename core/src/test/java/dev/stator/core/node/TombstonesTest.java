@@ -102,7 +102,7 @@ class TombstonesTest extends ShardFixture {
     }
 
     private void recover(GroupId group, ReplicaRecord record) {
-        shard.recover(group, ReplicaRecordCodec.encode(record));
+        shard.logged().recover(group, ReplicaRecordCodec.encode(record));
     }
 
     @Test
@@ -270,7 +270,7 @@ class TombstonesTest extends ShardFixture {
 
     @Test
     void aChildWhoseLogWasLostBeginsNoNewOne() {
-        shard.logsLostUpTo(GROUP);
+        shard.logged().logsLostUpTo(GROUP);
         shard.start(Map.of(), 0);
 
         deliver(B, new SplitMessage.HostChild(replica(A, B, C), 4));

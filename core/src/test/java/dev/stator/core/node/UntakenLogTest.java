@@ -66,7 +66,7 @@ class UntakenLogTest extends FollowerFixture {
 
     /** B confirms all that it is sent, and the store takes a batch. */
     private void leadForATick() {
-        pass(StorageShard.TICK_NANOS);
+        pass(ShardContext.TICK_NANOS);
         shard.flush(nowNanos);
         shard.onLogSynced(effects.records, nowNanos);
         if (!effects.batches.isEmpty()) {
@@ -169,7 +169,7 @@ class UntakenLogTest extends FollowerFixture {
         effects.backlogHasRoom = filesAreGivenUp;
         commitRecord();
 
-        for (long bytes = 0; bytes <= shard.limits().retainedBytes(); ) {
+        for (long bytes = 0; bytes <= context().limits().retainedBytes(); ) {
             assertThat(baseLsn()).isEqualTo(2);
             bytes += commit(new Command.Changes(List.of(put))).sizeBytes();
         }
@@ -234,7 +234,7 @@ class UntakenLogTest extends FollowerFixture {
     @Test
     void aFeedTakesFromMemoryWhatIsAboveTheCutAndRepairsNothingWithoutALease() {
         commitRecord();
-        FeedHost host = shard.member(GROUP).orElseThrow().indexes();
+        FeedHost host = replicas().member(GROUP).orElseThrow().indexes();
 
         assertThat(host.remembersAfter(baseLsn())).isTrue();
         assertThat(host.remembersAfter(baseLsn() - 1)).isFalse();

@@ -612,9 +612,9 @@ class ExpiryTest {
                         group(), new GroupId(23), middle, LeaderFixture.SELF, Optional.empty());
         var members = List.of(new Member(LeaderFixture.SELF, Member.Role.STORAGE));
         var group = new SplittingGroup(leader, members, Optional.empty());
-        leader.partition.splitter().advance(order, group, 0);
+        leader.partition.splitProposer().advance(order, group, 0);
         leader.applyAll();
-        leader.partition.splitter().advance(order, group, 0);
+        leader.partition.splitProposer().advance(order, group, 0);
 
         run(5);
 

@@ -59,7 +59,7 @@ class SplitConditionsTest {
         GroupId group = parent.partition.descriptor().group();
         var order = new SplitPartition(group, child, key, FIRST, view);
         return parent.partition
-                .splitter()
+                .splitProposer()
                 .advance(order, new SplittingGroup(parent, MEMBERS, underWay), 0);
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param underWay what the split has to wait for
  */
 record SplittingGroup(LeaderFixture leader, List<Member> members, Optional<String> underWay)
-        implements Splitter.Group {
+        implements SplitProposer.Group {
     @Override
     public Optional<String> obstacle() {
         return Optional.empty();

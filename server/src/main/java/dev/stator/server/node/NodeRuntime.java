@@ -1,6 +1,6 @@
 package dev.stator.server.node;
 
-import dev.stator.core.node.StorageShard;
+import dev.stator.core.node.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
@@ -116,7 +116,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
             shards.add(new ShardRunner(this, shardSetup(i), loop));
         }
         files.lastGroupLost()
-                .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
+                .ifPresent(last -> shards.forEach(shard -> shard.logged().logsLostUpTo(new GroupId(last))));
         boolean hasReplacedDisk = files.lastGroupLost().isPresent();
         this.stores = NodeStorage.Stores.open(plan, files, LOG);
         this.storage = new NodeStorage(plan, files, stores, shards, this::fail, LOG);
@@ -130,8 +130,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.statusQuery = new StatusQuery(plan, shards, control, storage, hasReplacedDisk);
     }
 
-    private StorageShard.Setup shardSetup(int index) {
-        return new StorageShard.Setup(
+    private ShardSetup shardSetup(int index) {
+        return new ShardSetup(
                 plan.self(),
                 plan.nodeIds(),
                 index,
@@ -139,7 +139,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                 plan.timing(),
                 plan.memory().replicationLimits(plan.shards()),
                 plan.memory().itemCacheBytes() / plan.shards(),
-                StorageShard.COLLECTION_BYTES_MAX);
+                ShardSetup.COLLECTION_BYTES_MAX);
     }
 
     /** Starts to take part in the cluster. */
@@ -280,7 +280,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     private Set<GroupId> recoveredGroups() {
         Set<GroupId> groups = new TreeSet<>();
-        shards.forEach(shard -> groups.addAll(shard.recoveredGroups()));
+        shards.forEach(shard -> groups.addAll(shard.logged().groups()));
         return groups;
     }
 

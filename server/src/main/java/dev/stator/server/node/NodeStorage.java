@@ -158,7 +158,7 @@ final class NodeStorage {
     private void tellEndsOfFiles() {
         Map<Long, StorePosition> positions = store.appliedPositions();
         Map<Long, Long> keptLsns = changes.lastLsns();
-        shards.forEach(shard -> shard.filesEndAt(positions, keptLsns));
+        shards.forEach(shard -> shard.logged().filesEndAt(positions, keptLsns));
     }
 
     /**
@@ -169,7 +169,7 @@ final class NodeStorage {
         files.markInitialized();
         if (!changes.isComplete()) {
             Map<Long, StorePosition> positions = store.appliedPositions();
-            shards.forEach(shard -> shard.markLostChanges(positions));
+            shards.forEach(shard -> shard.logged().markLostChanges(positions));
             changes.mend();
             tellEndsOfFiles();
         }

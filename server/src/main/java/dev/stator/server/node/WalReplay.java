@@ -27,7 +27,7 @@ final class WalReplay implements WalVisitor {
         if (ReplicaRecord.Ended.isKey(group)
                 && ReplicaRecordCodec.decode(payload) instanceof ReplicaRecord.Ended ended) {
             ended.groups().ranges().forEach(r -> lastGroup = Math.max(lastGroup, r.last()));
-            shards.forEach(shard -> shard.recover(group, payload));
+            shards.forEach(shard -> shard.logged().recover(group, payload));
         } else {
             lastGroup = Math.max(lastGroup, groupId);
             shards.get(group.shard(shards.size())).recover(group, payload);

@@ -2,8 +2,10 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.IncomingFile;
+import dev.stator.core.node.LoggedReplicas;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.ShardSetup;
 import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.node.StorageShard;
@@ -40,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -110,7 +111,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     }
 
     private final Node node;
-    private final StorageShard.Setup setup;
+    private final ShardSetup setup;
     private final EventLoop loop;
     private volatile long logBytes;
     private volatile long snapshotBytes;
@@ -125,7 +126,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     /** Waits for others to lead; null where this shard is to stay. Owned by the loop. */
     private @Nullable Runnable handedOver;
 
-    public ShardRunner(Node node, StorageShard.Setup setup, EventLoop loop) {
+    public ShardRunner(Node node, ShardSetup setup, EventLoop loop) {
         this.node = node;
         this.setup = setup;
         this.loop = loop;
@@ -145,26 +146,9 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         return snapshotBytes;
     }
 
-    /** See {@link StorageShard#logsLostUpTo}. */
-    public void logsLostUpTo(GroupId group) {
-        shard.logsLostUpTo(group);
-    }
-
-    /** See {@link StorageShard#recoveredGroups}; before the loop begins. */
-    public Set<GroupId> recoveredGroups() {
-        return shard.recoveredGroups();
-    }
-
-    public void recover(GroupId group, byte[] record) {
-        shard.recover(group, record);
-    }
-
-    public void markLostChanges(Map<Long, StorePosition> positions) {
-        shard.markLostChanges(positions);
-    }
-
-    public void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
-        shard.filesEndAt(positions, keptLsns);
+    /** Returns the object that takes the records of the WAL before the shard starts. */
+    public LoggedReplicas logged() {
+        return shard.logged();
     }
 
     public void start(

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.ShardSetup;
 import dev.stator.core.node.SnapshotView;
-import dev.stator.core.node.StorageShard;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
@@ -182,7 +182,7 @@ class ShardRunnerTest {
         runner =
                 new ShardRunner(
                         node,
-                        new StorageShard.Setup(
+                        new ShardSetup(
                                 SELF,
                                 List.of(SELF, PEER),
                                 0,

@@ -4,7 +4,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.StorageShard;
+import dev.stator.core.node.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
@@ -78,8 +78,8 @@ final class NodeProcess {
         this.files = files;
         this.store = store;
         for (int i = 0; i < node.cluster().setup().shards(); i++) {
-            StorageShard.Setup setup =
-                    new StorageShard.Setup(
+            ShardSetup setup =
+                    new ShardSetup(
                             node.id(),
                             ids(node.known()),
                             i,
@@ -87,13 +87,15 @@ final class NodeProcess {
                             node.timing(),
                             node.cluster().setup().usual().limits(),
                             node.bug().readsTheStore() ? 0 : node.conditions().itemCacheBytes(),
-                            StorageShard.COLLECTION_BYTES_MAX);
+                            ShardSetup.COLLECTION_BYTES_MAX);
             shards.add(new ShardProcess(this, setup));
         }
         files.lastGroupLost()
-                .ifPresent(last -> shards.forEach(shard -> shard.logsLostUpTo(new GroupId(last))));
+                .ifPresent(last ->
+                        shards.forEach(shard -> shard.logged().logsLostUpTo(new GroupId(last))));
         this.changes = files.openChanges();
-        shards.forEach(shard -> shard.filesEndAt(store.appliedPositions(), changes.lastLsns()));
+        shards.forEach(
+                shard -> shard.logged().filesEndAt(store.appliedPositions(), changes.lastLsns()));
         SharedWal opened = files.openWal(new ReplayToShards());
         this.backlog =
                 node.cluster().setup().usual().backlogs()

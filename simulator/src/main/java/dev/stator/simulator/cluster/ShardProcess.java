@@ -4,8 +4,10 @@ import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.IncomingFile;
+import dev.stator.core.node.LoggedReplicas;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.ShardSetup;
 import dev.stator.core.node.SnapshotView;
 import dev.stator.core.node.SplitLimits;
 import dev.stator.core.node.StorageShard;
@@ -79,7 +81,7 @@ final class ShardProcess implements ShardPort {
 
     private @Nullable GroupId filled;
 
-    ShardProcess(NodeProcess process, StorageShard.Setup setup) {
+    ShardProcess(NodeProcess process, ShardSetup setup) {
         this.process = process;
         this.index = setup.index();
         this.random = process.node().simulation().split();
@@ -131,12 +133,9 @@ final class ShardProcess implements ShardPort {
         }
     }
 
-    void logsLostUpTo(GroupId group) {
-        shard.logsLostUpTo(group);
-    }
-
-    void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
-        shard.filesEndAt(positions, keptLsns);
+    /** Returns the object that takes the records of the WAL before the shard starts. */
+    LoggedReplicas logged() {
+        return shard.logged();
     }
 
     void recover(GroupId group, byte[] record) {
@@ -144,7 +143,7 @@ final class ShardProcess implements ShardPort {
         log.recovered(group, read);
         watches.forEach(watch -> watch.recovered(group, read));
         plant.recovered(group, record);
-        shard.recover(group, record);
+        shard.logged().recover(group, record);
     }
 
     void know(List<ClusterNode> nodes) {

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A follower, whose parent and child come to a split in every order. */
-class SplitsTest extends ShardFixture {
+class SplitApplierTest extends ShardFixture {
     private static final Ballot LED = new Ballot(3, B);
     private static final Ballot PROMISED = new Ballot(5, C);
     private static final GroupId CHILD = new GroupId(23);
@@ -156,7 +156,7 @@ class SplitsTest extends ShardFixture {
     /** Of a time in which the shard runs, and leads with the promise of B. */
     private List<MadeSplit> announced(boolean slicesAreLost) {
         List<MadeSplit> announced = new ArrayList<>();
-        for (long now = 0; now < TimeUnit.SECONDS.toNanos(4); now += StorageShard.TICK_NANOS) {
+        for (long now = 0; now < TimeUnit.SECONDS.toNanos(4); now += ShardContext.TICK_NANOS) {
             shard.onTick(now);
             shard.onLogSynced(effects.records, now);
             shard.flush(now);
@@ -331,7 +331,7 @@ class SplitsTest extends ShardFixture {
     void aChildDoesNotJoinWhileItsParentHasItsItems() {
         deliver(C, new MembershipMessage.JoinGroup(SPLIT_OFF));
 
-        assertThat(shard.hosts(CHILD)).isFalse();
+        assertThat(replicas().byGroup().containsKey(CHILD)).isFalse();
     }
 
     @Test
@@ -340,7 +340,7 @@ class SplitsTest extends ShardFixture {
 
         deliver(C, new SplitMessage.HostChild(ofOthers, SPLIT_LSN));
 
-        assertThat(shard.hosts(CHILD)).isFalse();
+        assertThat(replicas().byGroup().containsKey(CHILD)).isFalse();
     }
 
     @Test

@@ -1,8 +1,7 @@
 package dev.stator.core.node;
 
-import dev.stator.core.partition.Splitter;
+import dev.stator.core.partition.SplitProposer;
 import dev.stator.core.wire.Address;
-import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.SplitMessage.SplitDecided;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
 import dev.stator.replication.Member;
@@ -14,40 +13,42 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The splits that auto-admin has asked the leaders of a shard for, until their logs decide. */
-final class SplitOrders {
+final class SplitRequests {
     /** Of entries that a member lacks; with more, writes would wait for it in vain. */
     private static final long LAG_ENTRIES_MAX = 2_048;
 
     /** The same for change records that an index has not taken. */
     private static final long LAG_BYTES_MAX = 1L << 20;
 
-    private final StorageShard shard;
-    private final Map<HostedReplica, Order> orders = new LinkedHashMap<>();
+    private final ShardContext shard;
+    private final SplitApplier splits;
+    private final Map<HostedReplica, Request> requests = new LinkedHashMap<>();
 
-    SplitOrders(StorageShard shard) {
+    SplitRequests(ShardContext shard, SplitApplier splits) {
         this.shard = shard;
+        this.splits = splits;
     }
 
     void take(HostedReplica replica, Address from, SplitPartition asked) {
-        Order present = orders.get(replica);
+        Request present = requests.get(replica);
         if (present == null || present.asked.child().equals(asked.child())) {
-            orders.put(replica, new Order(replica, from, asked));
+            requests.put(replica, new Request(replica, from, asked));
         }
     }
 
     /** To be called between events. */
     void advance() {
-        if (!orders.isEmpty()) {
-            orders.values().removeIf(Order::advance);
+        if (!requests.isEmpty()) {
+            requests.values().removeIf(Request::advance);
         }
     }
 
-    private final class Order implements Splitter.Group {
+    private final class Request implements SplitProposer.Group {
         private final HostedReplica replica;
         private final Address from;
         private final SplitPartition asked;
 
-        Order(HostedReplica replica, Address from, SplitPartition asked) {
+        Request(HostedReplica replica, Address from, SplitPartition asked) {
             this.replica = replica;
             this.from = from;
             this.asked = asked;
@@ -59,15 +60,14 @@ final class SplitOrders {
                 return true;
             }
             Optional<SplitDecided> decided =
-                    replica.partition().splitter().advance(asked, this, shard.nowNanos());
-            decided.ifPresent(
-                    answer -> shard.port().send(new Envelope(shard.address(), from, answer)));
+                    replica.partition().splitProposer().advance(asked, this, shard.nowNanos());
+            decided.ifPresent(answer -> shard.send(from, answer));
             return decided.isPresent();
         }
 
         @Override
         public Optional<String> obstacle() {
-            return shard.splits().awaitsSecondStore(replica)
+            return splits.awaitsSecondStore(replica)
                     ? Optional.of("its last split is not in two stores yet")
                     : lacking(LAG_ENTRIES_MAX, LAG_BYTES_MAX);
         }

@@ -11,7 +11,6 @@ import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,22 +33,23 @@ import java.util.function.UnaryOperator;
  * applies the entry once more. Where the parent never applies it, the child gets a snapshot from
  * its leader.
  */
-final class Splits {
+final class SplitApplier {
     /** The next split waits for a flush of this one; the child's election is not to. */
     private static final long FLUSH_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final StorageShard shard;
+    private final ShardContext shard;
+    private final KeyOwnership ownership;
+    private final SplitHost host;
     private boolean wantsFlush;
     private long flushAtNanos;
 
     /** Committed entries that are not applied yet; the first one is a split. */
     private final Map<HostedReplica, Deque<LogEntry>> held = new LinkedHashMap<>();
 
-    /** Children whose first batch is on its way to the store. Never iterated. */
-    private final Map<HostedReplica, StoreBatch> filling = new HashMap<>();
-
-    Splits(StorageShard shard) {
+    SplitApplier(ShardContext shard, KeyOwnership ownership, SplitHost host) {
         this.shard = shard;
+        this.ownership = ownership;
+        this.host = host;
     }
 
     /** Whether the committed entry is applied later, from here. */
@@ -111,48 +111,40 @@ final class Splits {
                         split.range(),
                         split.members(),
                         origin.localSchema());
-        shard.hostChild(descriptor, entry.lsn());
+        host.hostChild(descriptor, entry.lsn());
         HostedReplica child =
-                shard.member(split.child())
+                host.member(split.child())
                         .filter(found ->
                                 !found.stopped() && found.group().isMadeWholeBy(entry.lsn()))
                         .orElse(null);
         Invariants.check(
-                shard.member(split.child()).filter(found -> found.storage().hasItems()).isEmpty(),
+                host.member(split.child()).filter(found -> found.storage().hasItems()).isEmpty(),
                 "a child has no items while its parent has them");
         if (child == null) {
             List<RangeDelete> gone =
                     StoreKey.sharedOf(descriptor).stream().map(RangeDelete::new).toList();
             parent.storage().apply(entry, batch -> batch.withoutChild(gone));
-        } else if (shard.tenants().mayGetRows(child.id())) {
+        } else if (ownership.mayGetRows(child.id())) {
             parent.storage()
                     .apply(
                             entry,
                             batch -> {
-                                filling.put(child, batch.child().orElseThrow());
+                                ownership.beginFilling(child, batch.child().orElseThrow());
                                 return batch;
                             });
         } else {
             return false;
         }
-        shard.reports().wasSplit(parent);
+        host.wasSplit(parent);
         wantsFlush = true;
         flushAtNanos = shard.nowNanos() + FLUSH_AFTER_NANOS;
         return true;
     }
 
-    boolean fills(HostedReplica child) {
-        return filling.containsKey(child);
-    }
-
     /** The store has applied a group's log up to the LSN; returns whether that made it whole. */
     boolean onApplied(HostedReplica child, long lsn) {
-        StoreBatch first = filling.isEmpty() ? null : filling.get(child);
-        if (first == null || first.appliedLsn() != lsn) {
-            return false;
-        }
-        filling.remove(child);
-        return child.storage().install(lsn, first.state());
+        StoreBatch first = ownership.endFilling(child, lsn);
+        return first != null && child.storage().install(lsn, first.state());
     }
 
     /**
@@ -177,13 +169,13 @@ final class Splits {
                 .last()
                 .filter(last -> parent.group().baseLsn() < last.lsn())
                 .flatMap(last ->
-                        shard.member(last.child())
+                        host.member(last.child())
                                 .filter(child -> child.group().baseLsn() <= last.lsn()));
     }
 
     /** The replica gives its items up, or stops. */
     void forget(HostedReplica replica) {
         held.remove(replica);
-        filling.remove(replica);
+        ownership.abandonFilling(replica);
     }
 }

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  * the proposal on nothing is read of the child's keys: the child may have a leader as soon as
  * another member knows the entry to be committed.
  */
-public final class Splitter {
+public final class SplitProposer {
     /** For how long writes wait for what is under way. */
     static final long DRAIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -81,7 +81,7 @@ public final class Splitter {
 
     private String obstacle = "";
 
-    Splitter(Partition partition, PartitionHost host, Parts parts) {
+    SplitProposer(Partition partition, PartitionHost host, Parts parts) {
         this.partition = partition;
         this.host = host;
         this.parts = parts;

@@ -22,6 +22,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which replica of a shard has which keys of the store.
@@ -38,8 +39,9 @@ import java.util.stream.Stream;
  *
  * A replica that is dropped counts until its tombstone is durable.
  */
-final class Tenants {
-    private final StorageShard shard;
+final class KeyOwnership {
+    private final ShardPort port;
+    private final SplitHost host;
 
     /** By the first keys of the replicas. The order of the outer map has no effect. */
     private final Map<Long, NavigableMap<PlacementKey, HostedReplica>> tables = new HashMap<>();
@@ -47,8 +49,12 @@ final class Tenants {
     /** Groups whose first record is on its way to the WAL. Never iterated. */
     private final Set<GroupId> unlogged = new HashSet<>();
 
-    Tenants(StorageShard shard) {
-        this.shard = shard;
+    /** The children whose first batch is on its way to the store. It is never iterated. */
+    private final Map<HostedReplica, StoreBatch> filling = new HashMap<>();
+
+    KeyOwnership(ShardPort port, SplitHost host) {
+        this.port = port;
+        this.host = host;
     }
 
     void add(HostedReplica replica) {
@@ -70,6 +76,28 @@ final class Tenants {
         return !unlogged.contains(group);
     }
 
+    /** Passes keys from a parent to its child, with the batch that the store is about to get. */
+    void beginFilling(HostedReplica child, StoreBatch first) {
+        Invariants.check(
+                mayGetRows(child.id()) && !child.storage().hasItems(),
+                "only a child that is in the WAL and has no items gets keys of its parent",
+                child.id().value(),
+                first.appliedLsn());
+        filling.put(child, first);
+    }
+
+    /**
+     * Returns the child's first batch if the store has applied it at this LSN, and null otherwise.
+     */
+    @Nullable StoreBatch endFilling(HostedReplica child, long lsn) {
+        StoreBatch first = filling.isEmpty() ? null : filling.get(child);
+        return first == null || first.appliedLsn() != lsn ? null : filling.remove(child);
+    }
+
+    void abandonFilling(HostedReplica child) {
+        filling.remove(child);
+    }
+
     /** Takes a replica that was dropped out of the store. */
     void remove(HostedReplica replica) {
         ReplicaDescriptor origin = replica.descriptor();
@@ -84,7 +112,13 @@ final class Tenants {
     /** Takes what a former replica has left out of the store. */
     void remove(ReplicaDescriptor origin) {
         List<RangeDelete> gone = vacate(origin).stream().map(RangeDelete::new).toList();
-        shard.port().applyToStore(StoreBatch.removing(origin.group().value(), gone));
+        HostedReplica present = of(origin).get(origin.range().from());
+        Invariants.check(
+                present == null || !present.id().equals(origin.group()),
+                "only a group without a replica is removed from the store",
+                origin.group(),
+                origin.range());
+        port.applyToStore(StoreBatch.removing(origin.group().value(), gone));
     }
 
     private NavigableMap<PlacementKey, HostedReplica> of(ReplicaDescriptor origin) {
@@ -93,7 +127,7 @@ final class Tenants {
 
     /** Whether no other replica holds the first key of this one, nor is about to give it. */
     boolean isFree(HostedReplica replica) {
-        return !shard.splits().fills(replica) && !awaitsSplit(replica.descriptor());
+        return !filling.containsKey(replica) && !awaitsSplit(replica.descriptor());
     }
 
     /**
@@ -110,7 +144,7 @@ final class Tenants {
     }
 
     private boolean holdsKeys(HostedReplica replica) {
-        return replica.storage().hasItems() || shard.splits().fills(replica);
+        return replica.storage().hasItems() || filling.containsKey(replica);
     }
 
     /** Whether a replica may take a snapshot of the partition in this state. */
@@ -125,7 +159,7 @@ final class Tenants {
      * that others have there are given up.
      */
     List<StoreRange> vacate(ReplicaDescriptor origin) {
-        shard.snapshots().receiver().giveUpOrphans(origin);
+        host.giveUpOrphans(origin);
         if (awaitsSplit(origin)) {
             return unheld(origin, List.of(StoreKey.rowsOf(origin.group())));
         }
@@ -135,7 +169,7 @@ final class Tenants {
             if (holdsKeys(before)) {
                 break; // No part reaches over keys that are held.
             }
-            shard.snapshots().receiver().giveUpPart(before, range.from());
+            host.giveUpPart(before, range.from());
         }
         PlacementKey free = range.from();
         List<StoreRange> ranges = new ArrayList<>();
@@ -198,9 +232,9 @@ final class Tenants {
     /** Makes the position of a group void, which gives up any part of a snapshot. */
     void markVoid(GroupId group) {
         Invariants.check(
-                shard.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),
+                host.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),
                 "the position of a replica with items is never voided");
-        shard.port().applyToStore(StorePosition.voiding(group));
+        port.applyToStore(StorePosition.voiding(group));
     }
 
     private static void add(ReplicaDescriptor origin, KeyRange keys, List<StoreRange> ranges) {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A node that is about to stop. */
-class ShardHandOverTest extends ShardFixture {
+class HandOverTest extends ShardFixture {
     @Test
     void itIsDoneWhenAnotherNodeLeads() {
         sendSnapshot();

@@ -5,8 +5,8 @@ import dev.stator.model.key.PlacementKey;
 import java.util.Optional;
 
 /** Where a partition may be divided. */
-final class SplitKeys {
-    private SplitKeys() {}
+final class SplitPoints {
+    private SplitPoints() {}
 
     /**
      * The shortest bound between two keys; empty where they cannot be parted.

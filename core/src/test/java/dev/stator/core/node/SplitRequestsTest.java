@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the leader of a partition waits for before it proposes a split. */
-class SplitOrdersTest extends ServingFixture {
+class SplitRequestsTest extends ServingFixture {
     private void orderSplit() {
         PlacementKey key = KeyRange.segment(1, 2).from();
         deliver(B, new SplitPartition(GROUP, new GroupId(23), key, A, Optional.empty()));
@@ -74,7 +74,7 @@ class SplitOrdersTest extends ServingFixture {
                 .map(Envelope::message)
                 .anyMatch(message ->
                         message instanceof Message.Replication(var _, GroupMessage.Accept accept)
-                                && accept.entries().stream().anyMatch(SplitOrdersTest::isSplit));
+                                && accept.entries().stream().anyMatch(SplitRequestsTest::isSplit));
     }
 
     private static boolean isSplit(LogEntry entry) {
@@ -154,7 +154,7 @@ class SplitOrdersTest extends ServingFixture {
     @ValueSource(ints = {FeatureLevel.SPLITS - 1, FeatureLevel.SPLITS})
     void findingsAreToldFromTheLevelOfSplitsOn(int level) {
         effects.featureLevel = level;
-        shard.reports().found(new Finding(GROUP, 0, 0, Verdict.SPLIT_FOR_SIZE, Optional.empty()));
+        reports().found(new Finding(GROUP, 0, 0, Verdict.SPLIT_FOR_SIZE, Optional.empty()));
 
         shard.onTick(TimeUnit.MINUTES.toNanos(1));
 
@@ -166,7 +166,7 @@ class SplitOrdersTest extends ServingFixture {
     @Test
     void feedsEndWithTheLeadership() {
         defineIndex();
-        IndexMaintenance indexes = shard.member(GROUP).orElseThrow().indexes();
+        IndexMaintenance indexes = replicas().member(GROUP).orElseThrow().indexes();
         assertThat(indexes.lags()).hasSize(1);
 
         answer(new GroupMessage.Accept(led.next(B), lastLsn(), led, List.of(), 0, 0, 1), 0);

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader does with requests during a split, and what parent and child know after it. */
-class SplitterTest {
+class SplitProposerTest {
     private static final GroupId CHILD = new GroupId(23);
     private static final GroupId SOURCE = new GroupId(70);
     private static final FeedPosition AT_10 = FeedPosition.START.withLsn(10);
@@ -67,7 +67,7 @@ class SplitterTest {
         var order =
                 new SplitPartition(group, CHILD, key(UPPER), LeaderFixture.SELF, Optional.empty());
         return parent.partition
-                .splitter()
+                .splitProposer()
                 .advance(order, new SplittingGroup(parent, MEMBERS, underWay), nowNanos);
     }
 
@@ -175,12 +175,12 @@ class SplitterTest {
         assertThat(parent.host.reads).isEmpty();
         assertThat(parent.call(get(UPPER, true))).isInstanceOf(Got.class);
 
-        advance(Splitter.DRAIN_NANOS_MAX);
+        advance(SplitProposer.DRAIN_NANOS_MAX);
         parent.host.completeReads();
         parent.applyAll();
 
         assertThat(parent.answer(writer)).isInstanceOf(Written.class);
-        assertThat(advance(Splitter.DRAIN_NANOS_MAX).map(SplitDecided::lsn)).contains(0L);
+        assertThat(advance(SplitProposer.DRAIN_NANOS_MAX).map(SplitDecided::lsn)).contains(0L);
     }
 
     @Test
