@@ -28,6 +28,13 @@ class NamesTest {
             List.of(
                     "dev.stator.replication.",
                     "dev.stator.core.node.",
+                    "dev.stator.core.node.port.",
+                    "dev.stator.core.node.recovery.",
+                    "dev.stator.core.node.replica.",
+                    "dev.stator.core.node.split.",
+                    "dev.stator.core.node.snapshot.",
+                    "dev.stator.core.node.report.",
+                    "dev.stator.core.node.hosting.",
                     "dev.stator.core.partition.",
                     "dev.stator.core.transactions.",
                     "dev.stator.core.metadata.",

@@ -1,6 +1,7 @@
 package dev.stator.core.node;
 
 import dev.stator.core.changes.Propagator;
+import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.partition.ExpiredItems;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ReplicaReport;

@@ -1,6 +1,19 @@
 package dev.stator.core.node;
 
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.hosting.HostedReplicas;
+import dev.stator.core.node.leadership.HandOver;
+import dev.stator.core.node.replica.Backlogs;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.replica.ReplicaHost;
+import dev.stator.core.node.replica.ReplicaStorage;
+import dev.stator.core.node.report.Reports;
+import dev.stator.core.node.snapshot.Snapshots;
+import dev.stator.core.node.split.KeyOwnership;
+import dev.stator.core.node.split.SplitApplier;
+import dev.stator.core.node.split.SplitHost;
+import dev.stator.core.node.split.SplitRequests;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage;

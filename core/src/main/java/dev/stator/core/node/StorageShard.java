@@ -1,5 +1,12 @@
 package dev.stator.core.node;
 
+import dev.stator.core.node.context.PeerWatch;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.hosting.HostedReplicas;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.node.recovery.LoggedReplicas;
+import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;

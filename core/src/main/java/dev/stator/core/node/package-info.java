@@ -1,4 +1,11 @@
-/** A storage node: the replicas it hosts, and what they share. */
+/**
+ * A shard of a storage node. {@link StorageShard} dispatches its events, and {@link ShardParts}
+ * wires its parts.
+ *
+ * <p>Each subpackage uses only those before it in this order: {@code port}, {@code log}, {@code
+ * context}, {@code recovery}, {@code replica}, {@code split}, {@code snapshot}, {@code leadership},
+ * {@code report}, {@code hosting}.
+ */
 @NullMarked
 package dev.stator.core.node;
 

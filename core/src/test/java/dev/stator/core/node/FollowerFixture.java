@@ -11,10 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A follows B, which has the whole log cut as soon as it is committed. */
-abstract class FollowerFixture extends ShardFixture {
-    static final Ballot LED = new Ballot(3, B);
+public abstract class FollowerFixture extends ShardFixture {
+    public static final Ballot LED = new Ballot(3, B);
 
-    long nowNanos;
+    public long nowNanos;
     private long lastLsn;
 
     @BeforeEach
@@ -25,7 +25,7 @@ abstract class FollowerFixture extends ShardFixture {
     }
 
     /** One more entry is committed and flushed. */
-    LogEntry commit(byte[] command) {
+    public LogEntry commit(byte[] command) {
         LogEntry entry = new LogEntry(++lastLsn, LED, LogEntry.Kind.COMMAND, command);
         Ballot previous = lastLsn == 1 ? Ballot.NONE : LED;
         answer(
@@ -38,13 +38,13 @@ abstract class FollowerFixture extends ShardFixture {
         return entry;
     }
 
-    void hear(NodeId... nodes) {
+    public void hear(NodeId... nodes) {
         for (NodeId node : nodes) {
             deliver(node, new Message.BetweenNodes(new NodeMessage.Heartbeat(1, 1, 0, List.of())));
         }
     }
 
-    long baseLsn() {
+    public long baseLsn() {
         return shard.status(nowNanos).getFirst().baseLsn();
     }
 }

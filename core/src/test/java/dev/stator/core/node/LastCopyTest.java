@@ -3,6 +3,7 @@ package dev.stator.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.node.replica.ReplicaStorage;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaReport;

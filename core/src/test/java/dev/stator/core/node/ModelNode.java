@@ -2,6 +2,10 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;

@@ -1,5 +1,6 @@
 package dev.stator.core.node;
 
+import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;

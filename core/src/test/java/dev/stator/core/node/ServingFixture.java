@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A shard that leads a group of three, and serves it. */
-abstract class ServingFixture extends ShardFixture {
-    Ballot led = Ballot.NONE;
+public abstract class ServingFixture extends ShardFixture {
+    public Ballot led = Ballot.NONE;
 
     /** Nothing is under way, and the clock stands still from then on. */
     @BeforeEach
@@ -30,12 +30,12 @@ abstract class ServingFixture extends ShardFixture {
         holdAll(B, C);
     }
 
-    long lastLsn() {
+    public long lastLsn() {
         return shard.status(0).getFirst().lastLsn();
     }
 
     /** The disk, the store and these members have all that is proposed. */
-    void holdAll(NodeId... members) {
+    public void holdAll(NodeId... members) {
         shard.flush(0);
         shard.onLogSynced(effects.records, 0);
         long lsn = lastLsn();
@@ -47,7 +47,7 @@ abstract class ServingFixture extends ShardFixture {
         shard.flush(0);
     }
 
-    void put() {
+    public void put() {
         var name = new AttributeValue.S("a");
         var change = new PartitionRequest.Change.Put(Item.of(Map.of("pk", name, "color", name)));
         var write =

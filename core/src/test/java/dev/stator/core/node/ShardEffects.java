@@ -2,6 +2,9 @@ package dev.stator.core.node;
 
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -23,17 +26,17 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps what the shard asks for; nothing completes by itself. */
-final class ShardEffects implements ShardPort {
+public final class ShardEffects implements ShardPort {
     /** What a snapshot says of its partition. */
     static final byte[] STATE = new PartitionState(new Ballot(3, new NodeId(0xB, 2)), 0).encode();
 
     /** A view whose reads end as the test says. */
-    static final class ScriptedView implements SnapshotView {
+    public static final class ScriptedView implements SnapshotView {
         final NavigableMap<byte[], byte[]> rows;
-        @Nullable Runnable then;
-        @Nullable Consumer<String> damaged;
-        boolean open = true;
-        int reads;
+        public @Nullable Runnable then;
+        public @Nullable Consumer<String> damaged;
+        public boolean open = true;
+        public int reads;
 
         ScriptedView(NavigableMap<byte[], byte[]> rows) {
             this.rows = rows;
@@ -63,12 +66,12 @@ final class ShardEffects implements ShardPort {
     }
 
     /** A file that is never written to its end. */
-    static final class ScriptedFile implements IncomingFile {
-        final Runnable failed;
-        Runnable appended = () -> {};
-        @Nullable Runnable finished;
-        boolean ingested;
-        boolean discarded;
+    public static final class ScriptedFile implements IncomingFile {
+        public final Runnable failed;
+        public Runnable appended = () -> {};
+        public @Nullable Runnable finished;
+        public boolean ingested;
+        public boolean discarded;
 
         ScriptedFile(Runnable failed) {
             this.failed = failed;
@@ -98,34 +101,34 @@ final class ShardEffects implements ShardPort {
         }
     }
 
-    final List<ScriptedFile> files = new ArrayList<>();
-    final List<Envelope> sent = new ArrayList<>();
-    final List<Boolean> served = new ArrayList<>();
-    final List<StoreBatch> batches = new ArrayList<>();
-    final List<Runnable> flushes = new ArrayList<>();
-    final List<Runnable> logFlushes = new ArrayList<>();
+    public final List<ScriptedFile> files = new ArrayList<>();
+    public final List<Envelope> sent = new ArrayList<>();
+    public final List<Boolean> served = new ArrayList<>();
+    public final List<StoreBatch> batches = new ArrayList<>();
+    public final List<Runnable> flushes = new ArrayList<>();
+    public final List<Runnable> logFlushes = new ArrayList<>();
     final List<GroupId> stopped = new ArrayList<>();
     final List<RuntimeException> applyFailures = new ArrayList<>();
-    final List<Consumer<byte @Nullable []>> reads = new ArrayList<>();
+    public final List<Consumer<byte @Nullable []>> reads = new ArrayList<>();
     final List<Consumer<String>> readsDamaged = new ArrayList<>();
-    final List<ScriptedView> views = new ArrayList<>();
-    final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+    public final List<ScriptedView> views = new ArrayList<>();
+    public final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
     final List<LogEntry> keptInLog = new ArrayList<>();
     final List<Long> logBegins = new ArrayList<>();
-    final List<LogEntry> changeLog = new ArrayList<>();
-    final List<LongConsumer> logReads = new ArrayList<>();
-    final List<Runnable> backlogReads = new ArrayList<>();
-    final List<LogEntry> backlog = new ArrayList<>();
-    boolean backlogHasRoom;
+    public final List<LogEntry> changeLog = new ArrayList<>();
+    public final List<LongConsumer> logReads = new ArrayList<>();
+    public final List<Runnable> backlogReads = new ArrayList<>();
+    public final List<LogEntry> backlog = new ArrayList<>();
+    public boolean backlogHasRoom;
     StoreRanges damage = StoreRanges.NONE;
     final List<StoreRanges> disowned = new ArrayList<>();
-    final List<ReplicaRecord> logged = new ArrayList<>();
-    int featureLevel = FeatureLevel.HIGHEST;
-    long records;
-    boolean storeKeepsUp = true;
-    boolean diskIsFull;
-    boolean diskIsExhausted;
-    long storeBehindNanos;
+    public final List<ReplicaRecord> logged = new ArrayList<>();
+    public int featureLevel = FeatureLevel.HIGHEST;
+    public long records;
+    public boolean storeKeepsUp = true;
+    public boolean diskIsFull;
+    public boolean diskIsExhausted;
+    public long storeBehindNanos;
     boolean mayLead = true;
     final List<Urgency> urgencies = new ArrayList<>();
 

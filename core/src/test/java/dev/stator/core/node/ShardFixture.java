@@ -2,6 +2,13 @@ package dev.stator.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.hosting.HostedReplicas;
+import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.node.replica.Backlogs;
+import dev.stator.core.node.report.Reports;
+import dev.stator.core.node.snapshot.Snapshots;
+import dev.stator.core.node.split.KeyOwnership;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
@@ -24,22 +31,22 @@ import java.util.concurrent.TimeUnit;
 /**
  * A shard of node A, with effects that a test looks at, and what tests of shards have in common.
  */
-abstract class ShardFixture {
-    static final NodeId A = new NodeId(0xA, 1);
-    static final NodeId B = new NodeId(0xB, 2);
-    static final NodeId C = new NodeId(0xC, 3);
-    static final GroupId GROUP = new GroupId(7);
-    static final GroupId OTHER_GROUP = new GroupId(8);
-    static final byte[] STATE = ShardEffects.STATE;
+public abstract class ShardFixture {
+    public static final NodeId A = new NodeId(0xA, 1);
+    public static final NodeId B = new NodeId(0xB, 2);
+    public static final NodeId C = new NodeId(0xC, 3);
+    public static final GroupId GROUP = new GroupId(7);
+    public static final GroupId OTHER_GROUP = new GroupId(8);
+    public static final byte[] STATE = ShardEffects.STATE;
 
-    final ShardEffects effects = new ShardEffects();
-    final StorageShard shard =
+    public final ShardEffects effects = new ShardEffects();
+    public final StorageShard shard =
             new StorageShard(
                     new ShardSetup(A, List.of(A, B, C), 0, 1, Timing.DEFAULT, Limits.DEFAULT, 0, 0),
                     effects,
                     0);
 
-    static ReplicaDescriptor replica(NodeId... nodes) {
+    public static ReplicaDescriptor replica(NodeId... nodes) {
         List<Member> members = new ArrayList<>();
         for (NodeId node : nodes) {
             members.add(new Member(node, Member.Role.STORAGE));
@@ -47,41 +54,41 @@ abstract class ShardFixture {
         return new ReplicaDescriptor(GROUP, 1, KeyRange.ALL, members);
     }
 
-    ShardContext context() {
+    public ShardContext context() {
         return shard.parts().shard;
     }
 
-    HostedReplicas replicas() {
+    public HostedReplicas replicas() {
         return shard.parts().replicas;
     }
 
-    KeyOwnership ownership() {
+    public KeyOwnership ownership() {
         return shard.parts().ownership;
     }
 
-    Snapshots snapshots() {
+    public Snapshots snapshots() {
         return shard.parts().snapshots;
     }
 
-    Reports reports() {
+    public Reports reports() {
         return shard.parts().reports;
     }
 
-    Backlogs backlogs() {
+    public Backlogs backlogs() {
         return shard.parts().backlogs();
     }
 
-    void deliver(NodeId from, Message message) {
+    public void deliver(NodeId from, Message message) {
         shard.onMessage(new Envelope(Address.storage(from), Address.storage(A), message), 0);
     }
 
     /** The replica of a group gives its items up, as for the first chunk of a snapshot. */
-    void loseItems(GroupId group) {
+    public void loseItems(GroupId group) {
         replicas().member(group).orElseThrow().storage().giveUpForSnapshot(Long.MAX_VALUE);
     }
 
     /** What the shard has sent to the node, and forgets all. */
-    List<GroupMessage> takeSentTo(NodeId node) {
+    public List<GroupMessage> takeSentTo(NodeId node) {
         List<GroupMessage> taken = new ArrayList<>();
         for (Envelope envelope : effects.sent) {
             if (envelope.to().node().equals(node)
@@ -94,7 +101,7 @@ abstract class ShardFixture {
     }
 
     /** Leads the group, with the promise of B, and offers C a snapshot. */
-    ShardEffects.ScriptedView sendSnapshot() {
+    public ShardEffects.ScriptedView sendSnapshot() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         return leadAndSendSnapshot();
@@ -109,7 +116,7 @@ abstract class ShardFixture {
     }
 
     /** Asks for each snapshot that the shard has offered, from its start. */
-    void acceptOffers() {
+    public void acceptOffers() {
         for (Envelope envelope : List.copyOf(effects.sent)) {
             if (envelope.message() instanceof SnapshotMessage.SnapshotOffer offer) {
                 effects.sent.remove(envelope);
@@ -122,7 +129,7 @@ abstract class ShardFixture {
     }
 
     /** Comes to lead the group, with the promise of B. */
-    Ballot lead() {
+    public Ballot lead() {
         long now = 0;
         while (!shard.status(now).getFirst().leads()) {
             assertThat(now).as("time without success").isLessThan(TimeUnit.MINUTES.toNanos(1));
@@ -140,7 +147,7 @@ abstract class ShardFixture {
         return shard.status(now).getFirst().leaderBallot();
     }
 
-    void answer(GroupMessage message, long now) {
+    public void answer(GroupMessage message, long now) {
         shard.onMessage(
                 new Envelope(
                         Address.storage(B),

@@ -10,6 +10,7 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.SplitHistory;
+import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -652,7 +653,7 @@ class StorageShardTest extends ShardFixture {
         assertThat(effects.records).isEqualTo(before + 1);
     }
 
-    /** See {@link Checkpoints}. */
+    /** See {@code Checkpoints}. */
     @Test
     void aLongLogIsWrittenAnewLaterThanItIsAskedFor() {
         shard.start(Map.of(), 0);

@@ -1,6 +1,6 @@
 package dev.stator.server.node;
 
-import dev.stator.core.node.ShardSetup;
+import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;

@@ -30,7 +30,7 @@ final class WalReplay implements WalVisitor {
             shards.forEach(shard -> shard.logged().recover(group, payload));
         } else {
             lastGroup = Math.max(lastGroup, groupId);
-            shards.get(group.shard(shards.size())).recover(group, payload);
+            shards.get(group.shard(shards.size())).logged().recover(group, payload);
         }
     }
 

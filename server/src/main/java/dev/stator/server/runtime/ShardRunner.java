@@ -1,14 +1,14 @@
 package dev.stator.server.runtime;
 
 import dev.stator.core.format.ReplicaRecord;
-import dev.stator.core.node.IncomingFile;
-import dev.stator.core.node.LoggedReplicas;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.ShardPort;
-import dev.stator.core.node.ShardSetup;
-import dev.stator.core.node.SnapshotView;
-import dev.stator.core.node.SplitLimits;
 import dev.stator.core.node.StorageShard;
+import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;

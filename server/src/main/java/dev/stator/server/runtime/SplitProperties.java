@@ -1,6 +1,6 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.node.SplitLimits;
+import dev.stator.core.node.port.SplitLimits;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -289,7 +289,7 @@ public final class StoreLoop implements AutoCloseable {
                 }));
     }
 
-    /** See {@link dev.stator.core.node.ShardPort#disownDamage}. */
+    /** See {@link dev.stator.core.node.port.ShardPort#disownDamage}. */
     void disown(int shard, StoreRanges damage) {
         submit(new Disown(shard, damage));
     }

@@ -3,11 +3,11 @@ package dev.stator.server.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.core.node.IncomingFile;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.ShardPort;
-import dev.stator.core.node.ShardSetup;
-import dev.stator.core.node.SnapshotView;
+import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;

@@ -4,7 +4,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.ShardSetup;
+import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
@@ -262,7 +262,7 @@ final class NodeProcess {
         return admin;
     }
 
-    /** See {@link dev.stator.core.node.ShardPort#disownDamage}. */
+    /** See {@link dev.stator.core.node.port.ShardPort#disownDamage}. */
     void disown(int shard, StoreRanges damage) {
         storeProcess().disown(shard, shards.size(), damage);
     }

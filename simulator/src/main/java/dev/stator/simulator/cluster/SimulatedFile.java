@@ -1,6 +1,6 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.IncomingFile;
+import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.storage.store.StoreFile;
 import java.io.IOException;

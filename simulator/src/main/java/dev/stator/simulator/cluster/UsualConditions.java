@@ -1,6 +1,6 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.SplitLimits;
+import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package dev.stator.simulator.fault;
 
 import dev.stator.core.autoadmin.context.StreamPeriods;
-import dev.stator.core.node.SplitLimits;
+import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
 import dev.stator.simulator.cluster.NetworkConditions;

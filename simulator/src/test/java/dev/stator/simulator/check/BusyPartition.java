@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.SplitLimits;
+import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
 import dev.stator.core.operations.api.PutItemRequest;

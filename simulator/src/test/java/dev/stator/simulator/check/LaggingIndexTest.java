@@ -6,7 +6,7 @@ import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.SplitLimits;
+import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.IndexMessage;

@@ -1,6 +1,6 @@
 package dev.stator.storage.changelog;
 
-import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.port.ShardPort;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;

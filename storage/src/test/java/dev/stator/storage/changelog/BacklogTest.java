@@ -2,7 +2,7 @@ package dev.stator.storage.changelog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.node.ShardPort;
+import dev.stator.core.node.port.ShardPort;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Limits;

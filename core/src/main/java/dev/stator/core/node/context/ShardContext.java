@@ -1,0 +1,160 @@
+package dev.stator.core.node.context;
+
+import dev.stator.core.node.log.Checkpoints;
+import dev.stator.core.node.log.Intake;
+import dev.stator.core.node.log.LogBudget;
+import dev.stator.core.node.log.LogTickets;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.partition.ItemCache;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Message;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Leases;
+import dev.stator.replication.Limits;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+
+/**
+ * What all parts of a shard share: its settings, the time of the current event, its port, and the
+ * resources that its replicas compete for. It knows no replica. Only the shard's thread uses it.
+ */
+public final class ShardContext {
+    /**
+     * The interval between ticks while work is under way: short enough to resend lost messages
+     * soon, long enough to cost little.
+     */
+    public static final long TICK_NANOS = 20_000_000L;
+
+    /** A call id has the incarnation above this many bits, and a counter in them. */
+    private static final int INCARNATION_SHIFT = 40;
+
+    /** A larger cache would fill with the absent items of deleted tables. */
+    private static final long SYSTEM_CACHE_BYTES = 128 << 10;
+
+    private final ShardSetup setup;
+    private final ShardPort port;
+    private final Address address;
+    private final Leases leases;
+    private final PeerWatch peers;
+    private final FullDisks fullDisks;
+    private final ItemCache itemCache;
+    private final ItemCache systemCache;
+    private final Checkpoints checkpoints;
+    private final LogBudget logs;
+    private final Intake intake;
+    private final LogTickets tickets;
+    private final AwakeReplicas awake = new AwakeReplicas();
+    private long lastCallId;
+    private long nowNanos;
+
+    public ShardContext(ShardSetup setup, ShardPort port, long nowNanos) {
+        this.setup = setup;
+        this.port = port;
+        this.nowNanos = nowNanos;
+        this.lastCallId = setup.incarnation() << INCARNATION_SHIFT;
+        this.address = new Address(setup.self(), Address.Role.STORAGE, setup.index());
+        this.leases =
+                new Leases(
+                        setup.self(), setup.incarnation(), setup.nodes(), setup.timing(), nowNanos);
+        this.peers = new PeerWatch(leases, setup.nodes());
+        this.fullDisks = new FullDisks(port, address, leases, peers);
+        this.itemCache = new ItemCache(setup.itemCacheBytes());
+        this.systemCache = new ItemCache(Math.min(SYSTEM_CACHE_BYTES, setup.itemCacheBytes()));
+        this.checkpoints = new Checkpoints(setup.limits().retainedBytes());
+        this.logs = new LogBudget(setup.limits(), nowNanos);
+        this.intake = new Intake(setup.limits(), port, logs);
+        this.tickets = new LogTickets(port, intake);
+    }
+
+    /** Sets the time of the event that the shard is about to handle. */
+    public void beginEvent(long now) {
+        nowNanos = now;
+    }
+
+    /** Returns the time of the current event, on the node's monotonic clock. */
+    public long nowNanos() {
+        return nowNanos;
+    }
+
+    /** Returns an id that this shard has not used before, in any run of the node. */
+    public long newCallId() {
+        return ++lastCallId;
+    }
+
+    public void send(Address to, Message message) {
+        port.send(new Envelope(address, to, message));
+    }
+
+    /** Returns the address of the same shard on a node. */
+    public Address storageOf(NodeId node) {
+        return new Address(node, Address.Role.STORAGE, setup.index());
+    }
+
+    /** Makes sure that the replica gets a tick soon. */
+    public void wake(AwakeReplicas.Sleeper replica) {
+        awake.add(replica);
+    }
+
+    public ItemCache itemCache(GroupId group) {
+        return group.equals(GroupId.SYSTEM) ? systemCache : itemCache;
+    }
+
+    public void sweepItemCaches() {
+        itemCache.sweep();
+        systemCache.sweep();
+    }
+
+    public Timing timing() {
+        return setup.timing();
+    }
+
+    public Limits limits() {
+        return setup.limits();
+    }
+
+    public long collectionBytesMax() {
+        return setup.collectionBytesMax();
+    }
+
+    public ShardPort port() {
+        return port;
+    }
+
+    public Address address() {
+        return address;
+    }
+
+    public Leases leases() {
+        return leases;
+    }
+
+    public PeerWatch peers() {
+        return peers;
+    }
+
+    public FullDisks fullDisks() {
+        return fullDisks;
+    }
+
+    public AwakeReplicas awake() {
+        return awake;
+    }
+
+    public Checkpoints checkpoints() {
+        return checkpoints;
+    }
+
+    public LogBudget logs() {
+        return logs;
+    }
+
+    public Intake intake() {
+        return intake;
+    }
+
+    public LogTickets tickets() {
+        return tickets;
+    }
+}

@@ -1,0 +1,83 @@
+package dev.stator.core.node.context;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicas in the order in which they were woken, each once. Each replica carries its own link:
+ * every message wakes one, and with thousands of them a hash table misses the processor's cache.
+ */
+public final class WakeQueue {
+    /** The place of one replica, in one queue. */
+    public static final class Link {
+        private final AwakeReplicas.Sleeper replica;
+        private boolean isQueued;
+        private @Nullable Link before;
+        private @Nullable Link after;
+
+        /** When the replica wants to be woken; any other alarm of it is void. */
+        long alarmNanos;
+
+        boolean hasAlarm;
+
+        public Link(AwakeReplicas.Sleeper replica) {
+            this.replica = replica;
+        }
+    }
+
+    private @Nullable Link first;
+    private @Nullable Link last;
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    /** At the end, unless it is there. */
+    void add(AwakeReplicas.Sleeper replica) {
+        Link link = replica.link();
+        if (link.isQueued) {
+            return;
+        }
+        link.isQueued = true;
+        link.before = last;
+        if (last == null) {
+            first = link;
+        } else {
+            last.after = link;
+        }
+        last = link;
+        size++;
+    }
+
+    void remove(AwakeReplicas.Sleeper replica) {
+        Link link = replica.link();
+        if (!link.isQueued) {
+            return;
+        }
+        if (link.before == null) {
+            first = link.after;
+        } else {
+            link.before.after = link.after;
+        }
+        if (link.after == null) {
+            last = link.before;
+        } else {
+            link.after.before = link.before;
+        }
+        link.isQueued = false;
+        link.before = null;
+        link.after = null;
+        size--;
+    }
+
+    AwakeReplicas.Sleeper removeFirst() {
+        AwakeReplicas.Sleeper replica = Objects.requireNonNull(first).replica;
+        remove(replica);
+        return replica;
+    }
+}

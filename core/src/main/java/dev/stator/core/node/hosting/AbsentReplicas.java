@@ -1,0 +1,67 @@
+package dev.stator.core.node.hosting;
+
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.replica.ChangeCollector;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.partition.ChangeReading;
+import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.core.wire.PartitionRequest.FindKeptChanges;
+import dev.stator.core.wire.PartitionRequest.ReadChanges;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Answers of a node for groups that have no replica here, or none any more. */
+public final class AbsentReplicas {
+    private final ShardPort port;
+
+    AbsentReplicas(ShardPort port) {
+        this.port = port;
+    }
+
+    /**
+     * A replica is about to go, and its changes are read from here. Those that take its place begin
+     * with a snapshot: only former members can say that nothing happened before it.
+     *
+     * @param groupStays whether others take its place
+     * @return whether the change log was given anything that may not be durable
+     */
+    boolean takeOver(HostedReplica replica, boolean groupStays) {
+        Optional<LogEntry> end = groupStays ? replica.partition().endOfChanges() : Optional.empty();
+        end.ifPresent(entry -> port.keepInLog(replica.id(), entry));
+        return replica.storage().hasLogged() || end.isPresent();
+    }
+
+    /**
+     * The change log outlasts a replica, so that a stream can be read when its table is gone, or
+     * the partition has other members.
+     */
+    public void handle(PartitionCall call, Consumer<PartitionResponse> answer) {
+        switch (call.request()) {
+            case ReadChanges read when read.ofAnyNode() -> read(call.group(), read, answer);
+            case FindKeptChanges _ ->
+                    answer.accept(new PartitionResponse.KeptChanges(port.logKeptUntilMillis()));
+            default -> answer.accept(new PartitionResponse.NotHere());
+        }
+    }
+
+    private void read(GroupId group, ReadChanges read, Consumer<PartitionResponse> answer) {
+        ChangeReading page = new ChangeReading(read);
+        // Only an entry behind the end shows that nothing is missing between the last one and it.
+        long toLsn = read.afterLsn() < read.untilLsn() ? Long.MAX_VALUE : read.untilLsn();
+        port.readLog(
+                group,
+                read.afterLsn(),
+                toLsn,
+                new ChangeCollector(page),
+                complete -> answer.accept(page.page(0, missing(read, complete))));
+    }
+
+    /** What was never written to has no entries, and lacks none. */
+    private static long missing(ReadChanges read, long completeLsn) {
+        boolean lacks = completeLsn != ShardPort.NOT_IN_LOG && completeLsn > read.afterLsn();
+        return lacks ? completeLsn : 0;
+    }
+}

@@ -1,0 +1,178 @@
+package dev.stator.core.node.hosting;
+
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecord.Dropped;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.log.LogTickets;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.split.KeyOwnership;
+import dev.stator.core.wire.GroupRanges;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * What a shard knows of replicas that it has dropped, so that no late request brings back a member
+ * that has forgotten its promises.
+ *
+ * <pre>
+ * dropped ──► LEAVING ──the WAL has the tombstone──► the store deletes the items: BURIED
+ * BURIED ──its group lives, and makes this node a member again──► a replica
+ * BURIED ──auto-admin says that its group has ended, and the store is flushed──► FORGOTTEN
+ * </pre>
+ *
+ * Ranges of ended groups refuse what the tombstones in them refused. The WAL has the ranges before
+ * it forgets a tombstone. Only groups that live separate ranges, so their number does not grow with
+ * that of the tables that there were.
+ */
+public final class Tombstones {
+    /** From one flush of the store for the sake of tombstones to the next. */
+    static final long FLUSH_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final ShardContext shard;
+    private final LogTickets tickets;
+    private final KeyOwnership ownership;
+    private final Predicate<GroupId> isPresent;
+
+    /** Also of a replica that joins, until it has its first log. */
+    private final NavigableMap<GroupId, Dropped> dropped = new TreeMap<>();
+
+    /** Groups whose replica was dropped, and may still be in the store. Never iterated. */
+    private final Set<GroupId> leaving = new HashSet<>();
+
+    private GroupRanges ended = GroupRanges.NONE;
+    private long flushAtNanos;
+
+    /**
+     * @param isPresent tells whether a group has a replica or a partial snapshot on this shard
+     */
+    Tombstones(ShardContext shard, KeyOwnership ownership, Predicate<GroupId> isPresent) {
+        this.shard = shard;
+        this.tickets = shard.tickets();
+        this.ownership = ownership;
+        this.isPresent = isPresent;
+        this.flushAtNanos = shard.nowNanos();
+    }
+
+    /** What the WAL has. */
+    void start(Map<GroupId, Dropped> logged, GroupRanges loggedEnded) {
+        dropped.putAll(logged);
+        ended = loggedEnded;
+    }
+
+    public List<ReplicaDescriptor> descriptors() {
+        return dropped.values().stream().map(Dropped::descriptor).toList();
+    }
+
+    Optional<Dropped> find(GroupId group) {
+        return Optional.ofNullable(dropped.get(group));
+    }
+
+    /** Whether a replica may begin as one of the first members of its group. */
+    boolean mayBegin(GroupId group) {
+        return !dropped.containsKey(group) && !ended.contains(group);
+    }
+
+    /** Not where the group is no more, nor while a former replica is in the store. */
+    boolean mayJoin(GroupId group) {
+        return !ended.contains(group)
+                && !leaving.contains(group)
+                && find(group).map(before -> before.left().isPresent()).orElse(true);
+    }
+
+    /**
+     * What the former replica has left to one that joins. Where there was none, a tombstone is
+     * written, so that a start finds what is in the store before the log says so.
+     */
+    ReplicaRecord.Left leftTo(ReplicaDescriptor joining) {
+        GroupId group = joining.group();
+        if (!dropped.containsKey(group)) {
+            ownership.awaitsLog(group);
+            write(
+                    new Dropped(joining, Optional.of(ReplicaRecord.Left.NOTHING)),
+                    () -> ownership.logged(group));
+        }
+        return find(group).flatMap(Dropped::left).orElseThrow();
+    }
+
+    /** The replica that joins has its first log. */
+    void joined(GroupId group) {
+        dropped.remove(group);
+    }
+
+    /** The items go once the tombstone is durable: a log cannot be replayed without them. */
+    void bury(HostedReplica replica, Optional<ReplicaRecord.Left> left) {
+        Invariants.check(
+                replica.stopped(), "only a stopped replica gets a tombstone", replica.id(), left);
+        leaving.add(replica.id());
+        write(
+                new Dropped(replica.descriptor(), left),
+                () -> {
+                    ownership.remove(replica);
+                    leaving.remove(replica.id());
+                });
+    }
+
+    private void write(Dropped tombstone, Runnable whenDurable) {
+        GroupId group = tombstone.descriptor().group();
+        dropped.put(group, tombstone);
+        tickets.append(group, tombstone, whenDurable, shard.nowNanos());
+    }
+
+    /** Writes again what the WAL has under an identifier; false where nothing here has it. */
+    public boolean checkpoint(GroupId group) {
+        Optional<? extends ReplicaRecord> record =
+                ReplicaRecord.Ended.isKey(group)
+                        ? Optional.of(new ReplicaRecord.Ended(ended))
+                        : find(group);
+        record.ifPresent(again -> tickets.append(group, again, null, shard.nowNanos()));
+        return record.isPresent();
+    }
+
+    /** Auto-admin says so. Ranges in which this shard has dropped nothing are of no use here. */
+    public void onEnded(GroupRanges told) {
+        ended =
+                ended.with(
+                        told.ranges().stream()
+                                .filter(range ->
+                                        ended.overlaps(range) || !range.in(dropped).isEmpty())
+                                .toList());
+        if (shard.nowNanos() - flushAtNanos < 0 || shard.port().diskIsFull()) {
+            return;
+        }
+        List<GroupId> gone = dropped.keySet().stream().filter(this::isGone).toList();
+        if (!gone.isEmpty()) {
+            flushAtNanos = shard.nowNanos() + FLUSH_EVERY_NANOS;
+            // Until then a crash may bring items back, and only a tombstone says whose they are.
+            shard.port().flushStore(() -> forget(gone));
+        }
+    }
+
+    /** For good, and the store was told to delete all of it. */
+    private boolean isGone(GroupId group) {
+        return ended.contains(group) && !leaving.contains(group) && !isPresent.test(group);
+    }
+
+    private void forget(List<GroupId> gone) {
+        checkpoint(ReplicaRecord.Ended.key(shard.address().instance()));
+        for (GroupId group : gone) {
+            Invariants.check(
+                    ended.contains(group),
+                    "only the tombstone of an ended group is forgotten",
+                    group,
+                    ended);
+            if (dropped.remove(group) != null) {
+                tickets.append(group, new ReplicaRecord.Forgotten(), null, shard.nowNanos());
+            }
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package dev.stator.core.node.recovery;
+
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.format.StreamEntry;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.GroupRanges;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.Limits;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.RecoveredReplica;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** What the WAL says of a shard's replicas, from the first record until they are opened. */
+public final class LoggedReplicas {
+    private static final long NO_GROUP = -1;
+
+    private final ShardPort port;
+    private final ReplayBound bound;
+    private final SequencedMap<GroupId, Logged> replicas = new TreeMap<>();
+    private final SequencedMap<GroupId, ReplicaRecord.Dropped> dropped = new TreeMap<>();
+
+    /**
+     * Groups with records before the one that introduces them: what those say is in that one as
+     * well, and what stood before them went with an old segment of the log.
+     */
+    private final SequencedSet<GroupId> unintroduced = new LinkedHashSet<>();
+
+    private GroupRanges ended = GroupRanges.NONE;
+    private ReplayBound.Ends ends = ReplayBound.Ends.UNKNOWN;
+
+    /** The highest group id whose log was lost with the node's disk, or {@link #NO_GROUP}. */
+    private long logsLostUpTo = NO_GROUP;
+
+    /** A replica that the log has. */
+    public record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable) {}
+
+    public LoggedReplicas(ShardPort port, Limits limits) {
+        this.bound = new ReplayBound(limits);
+        this.port = port;
+    }
+
+    /**
+     * Records that the node has lost its earlier replicas, with all their promises. A replica of a
+     * group up to this one takes part only after its leader has readmitted it, unless the WAL has
+     * it. Groups with higher ids were created after the loss.
+     */
+    public void logsLostUpTo(GroupId group) {
+        logsLostUpTo = group.value();
+    }
+
+    public boolean mayHaveLostLogOf(GroupId group) {
+        return group.value() <= logsLostUpTo;
+    }
+
+    /** Takes the next record of the WAL that belongs to this shard. */
+    public void recover(GroupId group, byte[] encoded) {
+        replay(group, ReplicaRecordCodec.decode(encoded));
+    }
+
+    void replay(GroupId group, ReplicaRecord record) {
+        switch (record) {
+            case ReplicaRecord.Hosted(ReplicaDescriptor descriptor, var state) -> {
+                Logged fresh = new Logged(descriptor, new RecoveredReplica());
+                fresh.durable.replay(state);
+                replicas.put(group, fresh);
+                dropped.remove(group);
+                unintroduced.remove(group);
+                bound.grown(fresh.durable.sizeBytes(), replicas.values(), ends);
+            }
+            case ReplicaRecord.Progress(var progress) -> {
+                Logged known = replicas.get(group);
+                if (known != null) {
+                    long bytesBefore = known.durable.sizeBytes();
+                    known.durable.replay(progress);
+                    bound.grown(known.durable.sizeBytes() - bytesBefore, replicas.values(), ends);
+                } else {
+                    unintroduced.add(group);
+                }
+            }
+            case ReplicaRecord.Dropped tombstone -> {
+                replicas.remove(group);
+                unintroduced.remove(group);
+                dropped.put(group, tombstone);
+            }
+            case ReplicaRecord.Ended(GroupRanges groups) -> ended = ended.with(groups.ranges());
+            case ReplicaRecord.Forgotten _ -> dropped.remove(group);
+        }
+    }
+
+    /**
+     * Takes the last LSN of each group in the store and in the change log. Call it before the first
+     * record.
+     */
+    public void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
+        ends = new ReplayBound.Ends(positions, keptLsns);
+    }
+
+    /** To be called once the log was replayed to its end. */
+    public void checkIntroduced() {
+        Invariants.check(
+                unintroduced.isEmpty(), "the log speaks of replicas that it does not introduce");
+    }
+
+    /** Returns the groups of which the WAL has replicas. It is empty once the shard has started. */
+    public Set<GroupId> groups() {
+        return replicas.keySet();
+    }
+
+    public Collection<Logged> replicas() {
+        return replicas.values();
+    }
+
+    /** What the log has of replicas that were dropped. */
+    public SequencedMap<GroupId, ReplicaRecord.Dropped> dropped() {
+        return dropped;
+    }
+
+    public GroupRanges ended() {
+        return ended;
+    }
+
+    public void clear() {
+        ended = GroupRanges.NONE;
+        replicas.clear();
+        dropped.clear();
+        ends = ReplayBound.Ends.UNKNOWN;
+    }
+
+    /** Says up to where each group's entries may be missing in the change log. */
+    public void markLostChanges(Map<Long, StorePosition> positions) {
+        replicas.forEach((group, known) -> port.logBegins(group, known.durable.baseLsn()));
+        for (GroupId group : dropped.keySet()) {
+            StorePosition position = positions.get(group.value());
+            if (position != null) {
+                port.logBegins(group, position.appliedLsn());
+            }
+        }
+    }
+
+    /**
+     * Gives the change log what a crash took from it and not from the store, or says that it lacks
+     * it.
+     *
+     * @return whether there was any such thing
+     */
+    public boolean completeChanges(Map<Long, StorePosition> positions) {
+        boolean lacked = false;
+        for (Logged known : replicas.values()) {
+            GroupId group = known.descriptor.group();
+            StorePosition position = positions.getOrDefault(group.value(), StorePosition.NONE);
+            lacked |= completeChanges(group, known.durable, position);
+        }
+        return lacked;
+    }
+
+    private boolean completeChanges(GroupId group, RecoveredReplica log, StorePosition position) {
+        if (isAhead(position, log)) {
+            port.logBegins(group, position.appliedLsn());
+            return true;
+        }
+        boolean lacked = false;
+        long keptLsn = ends.keptLsns().getOrDefault(group.value(), 0L);
+        for (LogEntry entry : log.entries(keptLsn, position.appliedLsn())) {
+            if (StreamEntry.isTold(entry)) {
+                port.keepInLog(group, entry);
+                lacked = true;
+            }
+        }
+        return lacked;
+    }
+
+    /** Whether the store has changes for a stream that the replica's log has lost. */
+    private static boolean isAhead(StorePosition position, RecoveredReplica log) {
+        if (position.appliedLsn() == 0 || position.isVoid()) {
+            return false;
+        }
+        try {
+            PartitionState known = PartitionState.decode(position.state());
+            return known.records().ownRows()
+                    && !log.reaches(position.appliedLsn(), known.appliedBallot());
+        } catch (MalformedEncodingException e) {
+            return false; // The replica finds out, and gets a snapshot.
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.stator.core.node.recovery;
+
+import dev.stator.core.format.StreamEntry;
+import dev.stator.core.store.StorePosition;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Limits;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
+import dev.stator.replication.RecoveredReplica;
+import java.util.Collection;
+import java.util.Map;
+
+/**
+ * Bounds the memory of a shard's logs while the WAL is replayed.
+ *
+ * <p>The WAL records a cut of a log only with the next checkpoint, so it holds far more than the
+ * logs held in memory. Past the bound, the longest logs lose their oldest entries. The bound is
+ * twice what the logs of a running shard may have, so these were as a rule cut before the start.
+ *
+ * <p>An entry goes only where the node's store has it on disk, and its change log too if a stream
+ * tells of it. Nothing goes in a group with a log replica: there this store may be the only one
+ * that has the entry, and the log replica would follow the cut.
+ */
+final class ReplayBound {
+    private final long bytesMax;
+    private long bytes;
+    private long cutAtBytes;
+
+    ReplayBound(Limits limits) {
+        this.bytesMax = 2 * limits.allLogsBytes();
+        this.cutAtBytes = bytesMax;
+    }
+
+    /** Where the node's files end, by group: its store and its change log. */
+    record Ends(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
+        static final Ends UNKNOWN = new Ends(Map.of(), Map.of());
+    }
+
+    /** The logs have grown by so much. */
+    void grown(long addedBytes, Collection<LoggedReplicas.Logged> replicas, Ends ends) {
+        bytes += addedBytes;
+        if (bytes <= cutAtBytes) {
+            return;
+        }
+        bytes = bytesOf(replicas);
+        if (bytes > bytesMax) {
+            double keptPart = 0.75 * bytesMax / bytes;
+            long shortBytes = bytesMax / 8 / replicas.size();
+            for (LoggedReplicas.Logged replica : replicas) {
+                long logBytes = replica.durable().sizeBytes();
+                if (logBytes > shortBytes && !hasLogReplica(replica)) {
+                    cut(replica, (long) (logBytes * keptPart), ends);
+                }
+            }
+            bytes = bytesOf(replicas);
+        }
+        cutAtBytes = Math.max(bytesMax, bytes + bytesMax / 8);
+    }
+
+    private static long bytesOf(Collection<LoggedReplicas.Logged> replicas) {
+        return replicas.stream().mapToLong(replica -> replica.durable().sizeBytes()).sum();
+    }
+
+    private static boolean hasLogReplica(LoggedReplicas.Logged replica) {
+        return replica.durable().hadLogReplica()
+                || replica.descriptor().members().stream()
+                        .anyMatch(member -> member.role() == Member.Role.LOG);
+    }
+
+    /** The entry that the store applied last stays: the start compares its ballot. */
+    private static void cut(LoggedReplicas.Logged replica, long keptBytes, Ends ends) {
+        GroupId group = replica.descriptor().group();
+        RecoveredReplica log = replica.durable();
+        long appliedLsn =
+                ends.positions().getOrDefault(group.value(), StorePosition.NONE).appliedLsn();
+        long keptLsn = ends.keptLsns().getOrDefault(group.value(), 0L);
+        log.cutTo(keptBytes, entry -> entry.lsn() < appliedLsn && isKept(entry, keptLsn));
+    }
+
+    private static boolean isKept(LogEntry entry, long keptLsn) {
+        return entry.lsn() <= keptLsn || !StreamEntry.isTold(entry);
+    }
+}

@@ -1,0 +1,87 @@
+package dev.stator.core.node.replica;
+
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.Stretch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Puts a stretch of a log together from the two series of files that hold it. Used by one thread at
+ * a time.
+ */
+final class BacklogReading {
+    private final int maxBytes;
+    private final SortedMap<Long, LogEntry> found = new TreeMap<>();
+
+    BacklogReading(Stretch stretch) {
+        this.maxBytes = stretch.maxBytes();
+        if (stretch.afterLsn() == 0) {
+            found.put(0L, placeholder(0, Ballot.NONE));
+        }
+    }
+
+    /** Names an entry by LSN and ballot, so that the next one can be sent. No log has its form. */
+    static LogEntry placeholder(long lsn, Ballot ballot) {
+        return new LogEntry(lsn, ballot, LogEntry.Kind.CONFIGURATION, new byte[0]);
+    }
+
+    private static boolean isPlaceholder(LogEntry entry) {
+        return entry.kind() == LogEntry.Kind.CONFIGURATION && entry.payload().length == 0;
+    }
+
+    /** For the files of members. */
+    ShardPort.LogCollector ofBacklog() {
+        return new Series(false);
+    }
+
+    /** For those of streams, where all but commands only say how far the files reach. */
+    ShardPort.LogCollector ofStreams() {
+        return new Series(true);
+    }
+
+    private final class Series implements ShardPort.LogCollector {
+        private final boolean commandsOnly;
+        private boolean isFirst = true;
+        private long bytes;
+
+        Series(boolean commandsOnly) {
+            this.commandsOnly = commandsOnly;
+        }
+
+        @Override
+        public boolean collect(LogEntry entry, long writtenMillis) {
+            if (!commandsOnly || entry.kind() == LogEntry.Kind.COMMAND) {
+                found.merge(entry.lsn(), entry, (had, _) -> isPlaceholder(had) ? entry : had);
+            }
+            bytes += isFirst ? 0 : entry.sizeBytes(); // The first one may only precede.
+            isFirst = false;
+            return bytes < maxBytes;
+        }
+    }
+
+    /** The first entries that follow each other, behind the one that precedes them; or none. */
+    List<LogEntry> run() {
+        List<LogEntry> run = new ArrayList<>();
+        long bytes = 0;
+        for (LogEntry entry : found.values()) {
+            boolean follows =
+                    !run.isEmpty()
+                            && entry.lsn() == run.getLast().lsn() + 1
+                            && !isPlaceholder(entry);
+            if (run.size() > 1 && (!follows || bytes >= maxBytes)) {
+                break;
+            }
+            if (follows) {
+                bytes += entry.sizeBytes();
+            } else {
+                run.clear();
+            }
+            run.add(entry);
+        }
+        return run.size() > 1 ? run : List.of();
+    }
+}

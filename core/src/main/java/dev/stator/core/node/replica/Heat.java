@@ -1,0 +1,138 @@
+package dev.stator.core.node.replica;
+
+import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.core.wire.SplitMessage.Verdict;
+import dev.stator.model.key.PlacementKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the requests that one replica takes, and finds where a hot partition is to be split
+ * (ATC'22, section 4.4).
+ *
+ * <p>In the window after a hot one it keeps a uniform sample of the keys. The key that halves the
+ * sample is tried on the sample of the next window: a split helps only if the requests that come
+ * afterwards go to both parts. A partition that is not hot has no sample.
+ */
+final class Heat {
+    static final int SAMPLE_KEYS = 128;
+
+    /** The part with fewer requests has at least one of so many. */
+    private static final int SMALLER_PART = 6;
+
+    private final ReplicaDescriptor partition;
+    private long beganNanos;
+    private long reads;
+    private long writes;
+    private @Nullable List<PlacementKey> sample;
+    private long offered;
+
+    /** What has halved the sample of the window before. */
+    private @Nullable PlacementKey candidate;
+
+    private Verdict verdict = Verdict.CALM;
+
+    Heat(ReplicaDescriptor partition, long nowNanos) {
+        this.partition = partition;
+        this.beganNanos = nowNanos;
+    }
+
+    void count(PlacementKey key, boolean isWrite) {
+        if (isWrite) {
+            writes++;
+        } else {
+            reads++;
+        }
+        List<PlacementKey> keys = sample;
+        if (keys != null) {
+            for (int i = isWrite ? Finding.WRITE_WEIGHT : 1; i > 0; i--) {
+                offer(keys, key);
+            }
+        }
+    }
+
+    /** Reservoir sampling (Vitter 1985), by numbers that follow from the count. */
+    private void offer(List<PlacementKey> keys, PlacementKey key) {
+        offered++;
+        if (keys.size() < SAMPLE_KEYS) {
+            keys.add(key);
+            return;
+        }
+        long mixed = (offered + beganNanos) * 0x9E3779B97F4A7C15L;
+        mixed = (mixed ^ (mixed >>> 32)) * 0xBF58476D1CE4E5B9L;
+        long place = Math.unsignedMultiplyHigh(mixed, offered);
+        if (place < SAMPLE_KEYS) {
+            keys.set((int) place, key);
+        }
+    }
+
+    boolean isWindowOver(SplitLimits limits, long nowNanos) {
+        return nowNanos - beganNanos >= limits.windowNanos();
+    }
+
+    /** Of the last window; CALM where no request has ended the one after it. */
+    Verdict verdict(SplitLimits limits, long nowNanos) {
+        return nowNanos - beganNanos < 2 * limits.windowNanos() ? verdict : Verdict.CALM;
+    }
+
+    /** Tells of the present window, and begins the next one. */
+    Finding endWindow(SplitLimits limits, long nowNanos) {
+        double seconds = (nowNanos - beganNanos) / (double) TimeUnit.SECONDS.toNanos(1);
+        boolean isHot =
+                (writes + reads / (double) Finding.WRITE_WEIGHT) / seconds
+                        >= limits.writesPerSecond();
+        List<PlacementKey> sorted =
+                isHot && sample != null ? sample.stream().sorted().toList() : List.of();
+        PlacementKey tried = candidate;
+        candidate = middle(sorted).filter(key -> divides(key, sorted)).orElse(null);
+        if (sorted.isEmpty() || (tried == null && candidate != null)) {
+            verdict = Verdict.CALM;
+        } else if (tried == null || candidate == null) {
+            verdict = Verdict.HOT_KEY;
+        } else {
+            verdict = divides(tried, sorted) ? Verdict.SPLIT_FOR_HEAT : Verdict.SEQUENTIAL;
+        }
+        Finding finding =
+                new Finding(
+                        partition.group(),
+                        Math.round(reads / seconds),
+                        Math.round(writes / seconds),
+                        verdict,
+                        Optional.ofNullable(verdict == Verdict.SPLIT_FOR_HEAT ? candidate : null));
+        beganNanos = nowNanos;
+        reads = 0;
+        writes = 0;
+        offered = 0;
+        sample = isHot ? new ArrayList<>(SAMPLE_KEYS) : null;
+        return finding;
+    }
+
+    /** Between two item collections, where that is nearly as good as inside of one. */
+    private Optional<PlacementKey> middle(List<PlacementKey> sorted) {
+        Optional<PlacementKey> best = Optional.empty();
+        int leastFault = Integer.MAX_VALUE;
+        for (int i = 1; i < sorted.size(); i++) {
+            Optional<PlacementKey> bound =
+                    SplitPoints.between(
+                            sorted.get(i - 1), sorted.get(i), partition.localSchema().isPresent());
+            boolean isInside = bound.isPresent() && !bound.get().isBetweenCollections();
+            int fault =
+                    Math.abs(2 * i - sorted.size()) + (isInside ? sorted.size() / SMALLER_PART : 0);
+            if (bound.isPresent() && fault < leastFault) {
+                best = bound;
+                leastFault = fault;
+            }
+        }
+        return best;
+    }
+
+    private static boolean divides(PlacementKey bound, List<PlacementKey> keys) {
+        long below = keys.stream().filter(key -> key.compareTo(bound) < 0).count();
+        return Math.min(below, keys.size() - below) * SMALLER_PART >= keys.size();
+    }
+}

@@ -1,0 +1,390 @@
+package dev.stator.core.node.replica;
+
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.node.context.AwakeReplicas;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.context.WakeQueue;
+import dev.stator.core.node.log.Checkpoints;
+import dev.stator.core.node.log.LogBudget;
+import dev.stator.core.node.log.LogTickets;
+import dev.stator.core.partition.Partition;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.GroupPort;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.KeptLog;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.RecoveredReplica;
+import dev.stator.replication.ReplicationGroup;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica of a partition on this node, as a member of its replication group: its log, its votes
+ * and its messages. What is committed goes to its {@link ReplicaStorage}.
+ */
+public final class HostedReplica
+        implements GroupPort,
+                Checkpoints.Subject,
+                LogBudget.Holder,
+                LogTickets.Writer,
+                AwakeReplicas.Sleeper {
+    private final ShardContext shard;
+    private final ReplicaHost host;
+
+    /** With the range that the partition began with. */
+    private final ReplicaDescriptor descriptor;
+
+    private final ReplicationGroup group;
+    private final IndexMaintenance indexes;
+    private final ReplicaStorage storage;
+    private final WakeQueue.Link link = new WakeQueue.Link(this);
+    private long recordsPersisted;
+    private boolean wantsFlush;
+    private boolean stopped;
+
+    private HostedReplica(
+            ShardContext shard,
+            ReplicaHost host,
+            ReplicaDescriptor descriptor,
+            ReplicationGroup.Origin origin,
+            StorePosition position) {
+
+        this.shard = shard;
+        this.host = host;
+        this.descriptor = descriptor;
+        this.indexes = new IndexMaintenance(this, shard, host.backlogs());
+        this.group = new ReplicationGroup(origin, shard.limits(), shard.leases(), this);
+        this.storage = new ReplicaStorage(shard, host, this, position);
+    }
+
+    /**
+     * Creates a replica from what the WAL and the store have of it.
+     *
+     * @param durable the replica's log, or null if the replica is new
+     */
+    public static HostedReplica open(
+            ShardContext shard,
+            ReplicaHost host,
+            ReplicaDescriptor descriptor,
+            @Nullable RecoveredReplica durable,
+            StorePosition position) {
+        RecoveredReplica log = durable == null ? new RecoveredReplica() : durable;
+        return new HostedReplica(
+                shard, host, descriptor, origin(descriptor, log, durable != null), position);
+    }
+
+    private static ReplicationGroup.Origin origin(
+            ReplicaDescriptor descriptor, RecoveredReplica log, boolean recovered) {
+        return new ReplicationGroup.Origin(
+                descriptor.group(), descriptor.members(), log, recovered);
+    }
+
+    /** A first member of a group that was split off at an LSN: its log begins there. */
+    public static HostedReplica child(
+            ShardContext shard, ReplicaHost host, ReplicaDescriptor descriptor, long lsn) {
+        RecoveredReplica log = new RecoveredReplica();
+        log.replay(new GroupRecord.Checkpoint(Ballot.NONE, lsn, Ballot.NONE, List.of()));
+        return new HostedReplica(
+                shard, host, descriptor, origin(descriptor, log, false), StorePosition.VOID);
+    }
+
+    public void startAsChild() {
+        group.loseStore();
+        group.checkpoint();
+    }
+
+    /** To be called once the shard knows this replica. */
+    public void start(StorePosition position) {
+        storage.start(position);
+    }
+
+    /** The same for a replica of which the node has lost all, its votes included. */
+    public void startWithoutLog() {
+        storage.startVoid();
+        group.loseLog();
+    }
+
+    /**
+     * The same for a replica that comes to a group that is there already.
+     *
+     * @param before what the node's last replica of the group has left
+     */
+    public void join(ReplicaRecord.Left before) {
+        storage.startVoid();
+        group.join(before.promised(), before.lsn(), shard.nowNanos());
+    }
+
+    /** Exchanges members where this replica leads. */
+    public void changeMembers(List<Member> wanted) {
+        group.changeMembers(wanted, shard.nowNanos());
+        shard.wake(this);
+        flushLater();
+    }
+
+    /** With the range that the partition has in a state. */
+    public ReplicaDescriptor descriptorAt(byte[] state) {
+        return PartitionState.decode(state).splits().narrow(descriptor);
+    }
+
+    public IndexMaintenance indexes() {
+        return indexes;
+    }
+
+    public ReplicaStorage storage() {
+        return storage;
+    }
+
+    public Partition partition() {
+        return storage.partition();
+    }
+
+    /** Whether it has a partition to ask: not after it has stopped, nor while it is refilled. */
+    public boolean isUsable() {
+        return !stopped && storage.hasItems();
+    }
+
+    @Override
+    public GroupId id() {
+        return descriptor.group();
+    }
+
+    public ReplicaDescriptor descriptor() {
+        return descriptor;
+    }
+
+    public ReplicationGroup group() {
+        return group;
+    }
+
+    @Override
+    public boolean stopped() {
+        return stopped;
+    }
+
+    @Override
+    public long logSizeBytes() {
+        return group.logSizeBytes();
+    }
+
+    @Override
+    public boolean checkpoint() {
+        return group.checkpoint();
+    }
+
+    @Override
+    public boolean leads() {
+        return group.leads();
+    }
+
+    public void handOver(long nowNanos) {
+        group.handOver(nowNanos);
+        shard.wake(this);
+    }
+
+    @Override
+    public KeptLog keptLog() {
+        return group.keptLog();
+    }
+
+    @Override
+    public long leaveBehind(long nowNanos) {
+        long before = group.logSizeBytes();
+        group.leaveBehind(nowNanos);
+        long cut = before - group.logSizeBytes();
+        if (cut > 0) {
+            shard.wake(this); // The followers are to cut theirs.
+        }
+        return cut;
+    }
+
+    /**
+     * Takes no part any more: neither votes nor answers. Whoever leads goes on without this
+     * replica.
+     */
+    public void stop() {
+        if (!stopped) {
+            group.resign(shard.nowNanos());
+            partition().close();
+            host.forgetSnapshot(id());
+            host.forgetSplits(this);
+            host.backlogs().forget(id());
+            stopped = true;
+        }
+    }
+
+    // ---- Events from the shard
+
+    public void onMessage(NodeId from, GroupMessage received) {
+        GroupMessage message = withinBounds(received);
+        if (message == null) {
+            return;
+        }
+        group.onMessage(from, message, shard.nowNanos());
+        flushLater();
+        if (message instanceof GroupMessage.Accept accept
+                && accept.ballot().equals(group.leaderBallot())) {
+            storage.leaderSaid(accept);
+        }
+    }
+
+    /** Null where the shard takes no entries. A new leader is followed all the same. */
+    private @Nullable GroupMessage withinBounds(GroupMessage message) {
+        if (message instanceof GroupMessage.Accept accept
+                && !shard.intake().takes(id(), accept, group.logSizeBytes())) {
+            return accept.ballot().equals(group.leaderBallot()) ? null : accept.withoutEntries();
+        }
+        return message;
+    }
+
+    @Override
+    public void onRecordPersisted() {
+        if (recordsPersisted++ == 0) {
+            host.logged(id());
+        }
+    }
+
+    /** Wakes the replica after progress of a disk. That progress gives a follower no timed work. */
+    public void wakeUnlessFollower() {
+        if (leads() || campaigns()) {
+            shard.wake(this);
+        }
+    }
+
+    @Override
+    public void afterSync() {
+        wakeUnlessFollower();
+        if (!stopped) {
+            group.onPersisted(recordsPersisted, shard.nowNanos());
+            flushLater();
+        }
+    }
+
+    @Override
+    public long onTick(boolean mayCampaign) {
+        if (stopped) {
+            return ReplicationGroup.ASLEEP;
+        }
+        boolean feeds = indexes.advance();
+        long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
+        long expiryNanos = storage.expireItems();
+        return feeds || indexes.holdsCut() ? 0 : Math.min(idleNanos, expiryNanos);
+    }
+
+    @Override
+    public WakeQueue.Link link() {
+        return link;
+    }
+
+    @Override
+    public boolean campaigns() {
+        return !stopped && group.campaigns();
+    }
+
+    public void flush() {
+        if (wantsFlush) {
+            indexes.committed(); // Which may propose something.
+            wantsFlush = false;
+            group.flush(shard.nowNanos());
+        }
+    }
+
+    /** Once what has come with this one is done, so that one message tells of all. */
+    void flushLater() {
+        if (!wantsFlush && group.leads()) {
+            wantsFlush = true;
+            host.flushLater(this);
+        }
+    }
+
+    // ---- GroupPort
+
+    @Override
+    public void send(NodeId to, GroupMessage message) {
+        if (message instanceof GroupMessage.Inquiry
+                && Invitations.isOfChild(group.configuration())) {
+            unanswered(to); // Its parent may not come to the split, and its vote may be needed.
+        }
+        shard.send(shard.storageOf(to), new Message.Replication(descriptor.group(), message));
+    }
+
+    @Override
+    public void persist(GroupRecord record) {
+        ReplicaRecord written =
+                record instanceof GroupRecord.Checkpoint checkpoint
+                        ? new ReplicaRecord.Hosted(
+                                descriptor.withMembers(group.baseMembers()), checkpoint)
+                        : new ReplicaRecord.Progress(record);
+        shard.tickets().append(this, written, shard.nowNanos());
+    }
+
+    @Override
+    public void committed(LogEntry entry) {
+        if (isUsable() && !host.holdsBack(this, entry)) {
+            storage.apply(entry, UnaryOperator.identity());
+        }
+    }
+
+    @Override
+    public void leadershipGained(Ballot ballot, long ballotStartLsn) {
+        partition().startLeading(ballotStartLsn);
+        indexes.leadershipChanged();
+        host.leadershipChanged(this, ballot, true);
+    }
+
+    @Override
+    public void leadershipLost(Ballot ballot) {
+        partition().stopLeading();
+        indexes.leadershipChanged();
+        host.leadershipChanged(this, ballot, false);
+    }
+
+    @Override
+    public void snapshotNeeded(NodeId follower) {
+        host.snapshotNeeded(this, follower);
+    }
+
+    @Override
+    public void membersChanged() {
+        host.leadershipChanged(this, group.leaderBallot(), true);
+    }
+
+    @Override
+    public void removed(Ballot promised, long lsn) {
+        host.removed(this, new ReplicaRecord.Left(promised, lsn));
+    }
+
+    @Override
+    public void logStarted() {
+        storage.giveUpForLog();
+        host.joined(this);
+    }
+
+    @Override
+    public void unanswered(NodeId member) {
+        shard.send(shard.storageOf(member), Invitations.of(this, member, shard::newCallId));
+    }
+
+    @Override
+    public long cuts(long toLsn) {
+        return host.backlogs().keep(this, indexes.release(toLsn));
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        return host.backlogs().has(id());
+    }
+
+    @Override
+    public void backlogNeeded(NodeId follower) {
+        host.backlogs().read(this, follower);
+    }
+}

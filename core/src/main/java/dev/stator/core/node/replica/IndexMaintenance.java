@@ -1,0 +1,405 @@
+package dev.stator.core.node.replica;
+
+import dev.stator.core.changes.EntryListing;
+import dev.stator.core.changes.FeedHost;
+import dev.stator.core.changes.Propagator;
+import dev.stator.core.format.Command;
+import dev.stator.core.format.PartitionState.Records;
+import dev.stator.core.format.TableCatalog;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.ScanEnd;
+import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.IndexMessage;
+import dev.stator.core.wire.IndexMessage.AskLog;
+import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
+import dev.stator.core.wire.IndexMessage.ChangesTaken;
+import dev.stator.core.wire.IndexMessage.DefineTable;
+import dev.stator.core.wire.IndexMessage.EndStreamShard;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.ListEntries;
+import dev.stator.core.wire.IndexMessage.LogTold;
+import dev.stator.core.wire.IndexMessage.TableDefined;
+import dev.stator.core.wire.IndexMessage.TakeChanges;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.StreamBounds;
+import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica does for global secondary indexes, those of its table and the one that it may be a
+ * part of: joins its partition with a {@link Propagator}, and both with the network.
+ */
+public final class IndexMaintenance implements FeedHost {
+    private final HostedReplica replica;
+    private final ShardContext shard;
+    private final Propagator propagator;
+    private final UntakenLog untaken;
+
+    /** What auto-admin waits for; null for nothing. */
+    private @Nullable Question question;
+
+    /**
+     * Auto-admin wants to know when this partition knows its table's indexes, and when what was
+     * there before is in them. It asks again and again, but need not wait for that.
+     */
+    private static final class Question {
+        private final Address from;
+        private final DefineTable define;
+
+        /** The indexes that were told to be backfilled; null before the first answer. */
+        private @Nullable List<TableId> told;
+
+        Question(Address from, DefineTable define) {
+            this.from = from;
+            this.define = define;
+        }
+
+        boolean isAboutMoreThan(List<TableId> backfilled) {
+            for (SecondaryIndex.Global index : define.definition().schema().globalIndexes()) {
+                boolean isMade = index.state().status() == IndexStatus.CREATING;
+                if (isMade && !backfilled.contains(index.placement().id())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    IndexMaintenance(HostedReplica replica, ShardContext shard, Backlogs backlogs) {
+        this.replica = replica;
+        this.shard = shard;
+        this.propagator = new Propagator(this);
+        this.untaken = new UntakenLog(replica, shard, backlogs);
+    }
+
+    void leadershipChanged() {
+        question = null;
+        propagator.reset();
+    }
+
+    /**
+     * Does what can be done.
+     *
+     * @return whether there is something under way
+     */
+    boolean advance() {
+        boolean underWay = propagator.advance();
+        Question open = question;
+        if (open != null) {
+            if (open.told == null) {
+                define(open);
+            } else if (!open.told.equals(propagator.backfilled())) {
+                tell(open);
+            }
+        }
+        return underWay || question != null;
+    }
+
+    /** Up to where the log may be cut now, of what the group wants to. */
+    long release(long toLsn) {
+        return untaken.release(toLsn);
+    }
+
+    /** Whether that was less, so that the group is to ask again. */
+    boolean holdsCut() {
+        return untaken.holdsCut();
+    }
+
+    /** To be called when entries were committed, once for many. */
+    void committed() {
+        if (replica.isUsable() && replica.partition().records().bytes() > 0) {
+            propagator.advance();
+        }
+    }
+
+    /**
+     * To be called before a writer is answered: whoever reads an index after that answer can know
+     * that the index lacks the write.
+     */
+    void tellProgress() {
+        propagator.tellProgress();
+    }
+
+    public SequencedMap<TableId, Propagator.Lag> lags() {
+        return propagator.lags();
+    }
+
+    /** Of the change records that some index has not taken. */
+    public long untakenBytes() {
+        propagator.advance();
+        return propagator.untakenBytes();
+    }
+
+    /** Whether an index is being repaired from this partition. */
+    public boolean repairs() {
+        return propagator.repairs();
+    }
+
+    /** Whether it is known how far each index has got, and so whether one needs a repair. */
+    public boolean knowsPositions() {
+        return propagator.knowsPositions();
+    }
+
+    // ---- Messages
+
+    public void onMessage(Address from, IndexMessage message) {
+        switch (message) {
+            case DefineTable define -> {
+                if (replica.group().leads()) { // Else nothing would ever end the question.
+                    question = new Question(from, define);
+                    define(question);
+                }
+            }
+            case EndStreamShard end -> endStreamShard(from, end);
+            case TakeChanges take -> take(from, take);
+            case AskLog ask -> tellLog(from, ask);
+            case ListEntries list -> list(from, list);
+            case ChangesTaken _, EntriesListed _, LogTold _ -> {
+                propagator.answered(from.node(), message);
+                advance();
+            }
+            case ChangesNotTaken _ -> propagator.answered(from.node(), message);
+            case TableDefined _ ->
+                    throw new IllegalArgumentException("not for a storage node: " + message);
+        }
+    }
+
+    private void define(Question asked) {
+        if (replica.isUsable()) {
+            replica.partition()
+                    .defineTable(
+                            asked.define.version(),
+                            asked.define.definition(),
+                            () -> {
+                                propagator.advance();
+                                tell(asked);
+                            });
+        }
+    }
+
+    private void tell(Question asked) {
+        List<TableId> backfilled = propagator.backfilled();
+        asked.told = backfilled;
+        if (asked.equals(question) && !asked.isAboutMoreThan(backfilled)) {
+            question = null;
+        }
+        send(
+                asked.from,
+                new TableDefined(
+                        asked.define.callId(),
+                        asked.define.group(),
+                        asked.define.version(),
+                        backfilled,
+                        replica.partition().tableCatalog().flatMap(TableCatalog::stream)));
+    }
+
+    private void endStreamShard(Address from, EndStreamShard end) {
+        if (!replica.isUsable() || !replica.group().leads()) {
+            return;
+        }
+        Partition partition = replica.partition();
+        partition.endStreamShard(
+                new StreamBounds(end.label(), end.sinceLsn(), StreamBounds.OPEN),
+                replica.group().lastLsn() + 1,
+                () ->
+                        partition
+                                .tableCatalog()
+                                .ifPresent(catalog ->
+                                        send(
+                                                from,
+                                                new TableDefined(
+                                                        end.callId(),
+                                                        end.group(),
+                                                        catalog.version(),
+                                                        propagator.backfilled(),
+                                                        catalog.stream()))));
+    }
+
+    private void take(Address from, TakeChanges take) {
+        if (!replica.isUsable()) {
+            send(
+                    from,
+                    new ChangesNotTaken(
+                            take.callId(), take.group(), take.source(), Optional.empty()));
+            return;
+        }
+        replica.partition()
+                .takeChanges(
+                        take,
+                        position ->
+                                send(
+                                        from,
+                                        position.isPresent()
+                                                ? new ChangesTaken(
+                                                        take.callId(),
+                                                        take.group(),
+                                                        take.source(),
+                                                        position.get())
+                                                : new ChangesNotTaken(
+                                                        take.callId(),
+                                                        take.group(),
+                                                        take.source(),
+                                                        replica.storage().leader())));
+    }
+
+    /** A member that has not come so far says nothing: it may have the entries soon. */
+    private void tellLog(Address from, AskLog ask) {
+        long toLsn = Math.min(ask.toLsn(), replica.group().committedLsn());
+        if (ask.afterLsn() < toLsn) {
+            untaken.read(
+                    from.node(),
+                    ask.index(),
+                    ask.afterLsn(),
+                    toLsn,
+                    entries -> send(from, new LogTold(ask.callId(), ask.group(), entries)));
+        }
+    }
+
+    private void list(Address from, ListEntries list) {
+        Consumer<Optional<EntriesListed>> answer =
+                listed ->
+                        send(
+                                from,
+                                listed.isPresent()
+                                        ? listed.get()
+                                        : new ChangesNotTaken(
+                                                list.callId(),
+                                                list.group(),
+                                                list.source(),
+                                                replica.storage().leader()));
+        if (replica.isUsable()) {
+            EntryListing.list(replica.partition(), list, answer);
+        } else {
+            answer.accept(Optional.empty());
+        }
+    }
+
+    private void send(Address to, Message message) {
+        shard.send(to, message);
+    }
+
+    // ---- FeedHost
+
+    @Override
+    public ReplicaDescriptor partition() {
+        return replica.partition().descriptor();
+    }
+
+    @Override
+    public Optional<TableCatalog> catalog() {
+        return replica.isUsable() ? replica.partition().tableCatalog() : Optional.empty();
+    }
+
+    @Override
+    public long appliedLsn() {
+        return replica.partition().appliedLsn();
+    }
+
+    @Override
+    public long committedLsn() {
+        return replica.partition().committedLsn();
+    }
+
+    @Override
+    public boolean remembersAfter(long lsn) {
+        return lsn >= replica.group().baseLsn();
+    }
+
+    @Override
+    public LogEntry committed(long lsn) {
+        return replica.group().entry(lsn);
+    }
+
+    @Override
+    public void readBacklog(
+            TableId index, long afterLsn, long toLsn, Consumer<List<LogEntry>> then) {
+        untaken.read(shard.address().node(), index, afterLsn, toLsn, then);
+    }
+
+    @Override
+    public List<NodeId> otherMembers() {
+        return replica.group().members().stream()
+                .filter(member -> member.role() == Member.Role.STORAGE)
+                .map(Member::node)
+                .filter(node -> !node.equals(shard.address().node()))
+                .toList();
+    }
+
+    @Override
+    public boolean serves() {
+        return replica.partition().serves();
+    }
+
+    @Override
+    public void endRows() {
+        if (shard.port().featureLevel() >= FeatureLevel.RECORDS_IN_LOG) {
+            replica.partition().changeRecords(new Command.RecordsInLog());
+        }
+    }
+
+    @Override
+    public void repairs(TableId index, boolean repairs) {
+        shard.port().repairsIndex(replica.id(), index, repairs);
+    }
+
+    @Override
+    public void hastenStore() {
+        replica.storage().hastenStore(Urgency.SOON);
+    }
+
+    @Override
+    public void progressed(TableId index, long recordedBytes, long takenBytes) {
+        shard.port()
+                .indexProgressed(index, replica.descriptor().group(), recordedBytes, takenBytes);
+    }
+
+    @Override
+    public Records records() {
+        return replica.partition().records();
+    }
+
+    @Override
+    public void scan(StoreRange range, Collector collector, ScanEnd end) {
+        new PatientScan(replica.storage(), range, collector, end).read();
+    }
+
+    @Override
+    public void corrupt(byte[] key, String detail) {
+        replica.storage().corrupt(key, detail);
+    }
+
+    @Override
+    public void trim(long upToLsn, long upToBytes) {
+        replica.partition().changeRecords(new Command.RecordsTrimmed(upToLsn, upToBytes));
+    }
+
+    @Override
+    public void send(NodeId to, IndexMessage message) {
+        send(Address.storage(to), message);
+    }
+
+    @Override
+    public long newCallId() {
+        return shard.newCallId();
+    }
+
+    @Override
+    public long nowNanos() {
+        return shard.nowNanos();
+    }
+}

@@ -1,0 +1,47 @@
+package dev.stator.core.node.replica;
+
+import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.ScanEnd;
+import dev.stator.core.store.StoreRange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader's scan that waits at damage, and goes on behind its last row once that is repaired. It
+ * never ends where the leadership ends first.
+ */
+final class PatientScan implements Collector, ScanEnd {
+    private final PartitionHost host;
+    private final StoreRange range;
+    private final Collector collector;
+    private final ScanEnd end;
+    private byte @Nullable [] lastKey;
+
+    PatientScan(PartitionHost host, StoreRange range, Collector collector, ScanEnd end) {
+        this.host = host;
+        this.range = range;
+        this.collector = collector;
+        this.end = end;
+    }
+
+    void read() {
+        byte[] from = lastKey == null ? range.from() : StoreRange.after(lastKey);
+        host.scan(from, range.to(), true, this, this);
+    }
+
+    @Override
+    public boolean collect(byte[] key, byte[] value) {
+        lastKey = key;
+        return collector.collect(key, value);
+    }
+
+    @Override
+    public void done() {
+        end.done();
+    }
+
+    @Override
+    public void damaged() {
+        host.retryLater(this::read);
+    }
+}

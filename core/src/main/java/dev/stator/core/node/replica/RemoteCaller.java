@@ -1,0 +1,23 @@
+package dev.stator.core.node.replica;
+
+import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Message.PartitionCall;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Who waits for the answer of a replica, under what identifier, and until when.
+ *
+ * @param deadlineNanos on the shard's clock; has a meaning only where the call has a deadline
+ */
+record RemoteCaller(Address address, long callId, boolean hasDeadline, long deadlineNanos)
+        implements PartitionHost.Caller {
+    static RemoteCaller of(Address from, PartitionCall call, long nowNanos) {
+        long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
+        return new RemoteCaller(from, call.callId(), call.hasDeadline(), deadlineNanos);
+    }
+
+    boolean hasGivenUp(long nowNanos) {
+        return hasDeadline && nowNanos - deadlineNanos >= 0;
+    }
+}

@@ -1,0 +1,507 @@
+package dev.stator.core.node.replica;
+
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.partition.ChangeReading;
+import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.ScanEnd;
+import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.partition.UnappliableEntryException;
+import dev.stator.core.routing.Caller;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.Configuration;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.LogEntry;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.ReplicationGroup;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The items of a replica: joins its partition, which evaluates requests into commands and applies
+ * them, with the node's store. That of a log replica is void.
+ */
+public final class ReplicaStorage implements PartitionHost {
+    /** Of the values that cannot be decoded, one is reported in this time. */
+    private static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final ShardContext shard;
+    private final ReplicaHost host;
+    private final HostedReplica replica;
+
+    /** With the range that the partition began with. */
+    private final ReplicaDescriptor descriptor;
+
+    private final ReplicationGroup group;
+    private final Freshness freshness = new Freshness();
+    private Partition partition;
+
+    /** The store lacks the replica's content, until a snapshot is whole. */
+    private boolean isVoid;
+
+    private Heat heat;
+
+    private long reportAtNanos;
+
+    /** Whether the change log was given entries of the group in this run of the node. */
+    private boolean hasLogged;
+
+    /** Why the replica stops once the present event is done; until then no entry is taken. */
+    private @Nullable String defect;
+
+    /**
+     * @param replica which has its descriptor and its group already
+     */
+    ReplicaStorage(
+            ShardContext shard, ReplicaHost host, HostedReplica replica, StorePosition position) {
+        this.shard = shard;
+        this.host = host;
+        this.replica = replica;
+        this.descriptor = replica.descriptor();
+        this.group = replica.group();
+        this.reportAtNanos = shard.nowNanos();
+        this.heat = new Heat(descriptor, shard.nowNanos());
+        boolean isWhole = !position.isVoid() && position.appliedLsn() >= group.baseLsn();
+        Partition found = isWhole ? partitionAt(position) : null;
+        this.partition =
+                found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
+        this.isVoid = found == null;
+    }
+
+    /** Null where the store's record of the position cannot be read. */
+    private @Nullable Partition partitionAt(StorePosition position) {
+        try {
+            return new Partition(
+                    descriptor,
+                    this,
+                    shard.itemCache(id()),
+                    position.appliedLsn(),
+                    position.state());
+        } catch (MalformedEncodingException e) {
+            return null;
+        }
+    }
+
+    /** Tells the group what the store holds. */
+    void start(StorePosition position) {
+        if (!isVoid) {
+            PartitionState state = PartitionState.decode(position.state());
+            holds(position.appliedLsn(), state.appliedBallot());
+            group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
+        } else {
+            if (position.appliedLsn() == 0 && !position.isVoid()) {
+                host.markVoid(id()); // What cannot be read here stays: another version may read it.
+            }
+            group.loseStore();
+        }
+    }
+
+    private Configuration configuration(PartitionState state) {
+        return state.configuration().orElse(Configuration.first(descriptor.members()));
+    }
+
+    /** The store holds all up to this entry. */
+    private void holds(long lsn, Ballot ballot) {
+        freshness.committed(lsn, ballot);
+        freshness.applied(lsn);
+    }
+
+    public boolean hasLogged() {
+        return hasLogged;
+    }
+
+    public boolean hasItems() {
+        return !isVoid;
+    }
+
+    public boolean isDamaged() {
+        return host.isDamaged(replica);
+    }
+
+    /** Returns whether the replica is damaged, or a salvage has yet to show if it has lost keys. */
+    public boolean mayBeDamaged() {
+        return isDamaged() || (replica.isUsable() && shard.port().storeIsBeingSalvaged());
+    }
+
+    public SplitMessage.Verdict heat() {
+        return heat.verdict(shard.port().splitLimits(), shard.nowNanos());
+    }
+
+    public long appliedLsn() {
+        return partition.appliedLsn();
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    /** There are no items until a snapshot is installed. */
+    void startVoid() {
+        isVoid = true;
+    }
+
+    // ---- Calls and entries
+
+    public void onCall(Address from, Message.PartitionCall call) {
+        host.onCall();
+        boolean waits =
+                call.request() instanceof PartitionRequest.Range
+                        && shard.port()
+                                .awaitIndex(
+                                        new TableId(descriptor.tableId()),
+                                        () -> handle(from, call));
+        if (!waits) {
+            handle(from, call);
+        }
+    }
+
+    private void handle(Address from, Message.PartitionCall call) {
+        if (!replica.isUsable()) {
+            shard.send(
+                    from,
+                    new Message.PartitionAnswer(call.callId(), new PartitionResponse.NotHere()));
+        } else {
+            partition.handle(RemoteCaller.of(from, call, shard.nowNanos()), call.request());
+        }
+    }
+
+    /**
+     * @param fitted makes of the entry's batch what this node's store is to take
+     */
+    public void apply(LogEntry entry, UnaryOperator<StoreBatch> fitted) {
+        if (replica.stopped() || defect != null || isVoid) {
+            return; // What follows an entry that was not applied cannot be applied either.
+        }
+        StoreBatch effects;
+        try {
+            effects = partition.apply(entry);
+        } catch (UnappliableEntryException e) {
+            shard.port().applyFailed(id(), e);
+            defect = "entry " + entry + " cannot be applied: " + e.getMessage();
+            host.onDefect(this);
+            return;
+        }
+        StoreBatch batch = fitted.apply(effects);
+        freshness.committed(entry.lsn(), entry.ballot());
+        shard.port().applyToStore(batch);
+        hasLogged |= batch.logged().isPresent();
+        host.onTaken(replica, entry.lsn(), batch);
+        Urgency urgency = partition.urgency();
+        if (urgency != null) {
+            hastenStore(urgency);
+        }
+    }
+
+    public void onApplied(long lsn) {
+        if (!isVoid) {
+            partition.applied(lsn);
+            freshness.applied(lsn);
+            replica.indexes().advance();
+        }
+    }
+
+    /** The leader that is followed has said what is committed. */
+    void leaderSaid(GroupMessage.Accept accept) {
+        long now = shard.nowNanos();
+        freshness.leaderSaid(accept.ballot(), accept.committedLsn(), group.hearsLeader(now), now);
+    }
+
+    /**
+     * @return for how long no more items expire
+     */
+    long expireItems() {
+        return isVoid ? Long.MAX_VALUE : partition.expireItems(shard.nowNanos());
+    }
+
+    // ---- Snapshots and damage
+
+    /**
+     * Whether a snapshot is wanted: not a late one that this replica has got past, nor one that
+     * ends below what the log has cut, since the entries in between would be missing.
+     */
+    public boolean isHelpedBy(long snapshotLsn) {
+        return !group.leads()
+                && snapshotLsn >= group.baseLsn()
+                && (isVoid || snapshotLsn > group.committedLsn());
+    }
+
+    /**
+     * A snapshot is whole and on disk.
+     *
+     * @return false where it is of no use any more
+     */
+    public boolean install(long lsn, byte[] encodedState) {
+        if (!group.isMadeWholeBy(lsn)) {
+            host.markVoid(id());
+            return false;
+        }
+        isVoid = false;
+        partition = new Partition(descriptor, this, shard.itemCache(id()), lsn, encodedState);
+        PartitionState state = PartitionState.decode(encodedState);
+        holds(lsn, state.appliedBallot());
+        group.onSnapshotInstalled(lsn, state.appliedBallot(), configuration(state));
+        host.joined(replica);
+        shard.wake(replica);
+        return true;
+    }
+
+    /** Stops the replica for what was found in the event that is done now. */
+    public void settleDefect() {
+        String found = defect;
+        defect = null;
+        if (found != null && !replica.stopped()) {
+            replica.stop();
+            shard.port().replicaStopped(descriptor.group(), found);
+        }
+    }
+
+    /**
+     * The replica goes on as a log replica. Its items are void in the store too, so that they are
+     * not taken for whole after a restart.
+     */
+    public void giveUpForLog() {
+        Invariants.check(
+                isVoid || partition.committedLsn() < group.committedLsn(),
+                "a log replica gives up only items that its log cannot bring up to date",
+                partition.committedLsn(),
+                group.committedLsn());
+        host.forgetSnapshot(id());
+        loseItems();
+        host.markVoid(id());
+        shard.wake(replica);
+    }
+
+    /** The first chunk of a snapshot is about to take the place of the items. */
+    public void giveUpForSnapshot(long snapshotLsn) {
+        Invariants.check(
+                isVoid || snapshotLsn > partition.committedLsn(),
+                "items are given up only for newer ones",
+                snapshotLsn,
+                partition.committedLsn());
+        loseItems();
+    }
+
+    /** The change log outlasts the items: it is told up to where it has everything. */
+    private void loseItems() {
+        isVoid = true;
+        host.forgetSplits(replica);
+        partition.endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
+        partition.close();
+        group.loseStore();
+    }
+
+    private GroupId id() {
+        return descriptor.group();
+    }
+
+    // ---- PartitionHost
+
+    @Override
+    public OptionalLong propose(byte[] command) {
+        boolean hasRoom = !CommandCodec.needsRoom(command) || !diskIsFull();
+        if (!hasRoom
+                || !shard.intake().takesProposals()
+                || !shard.logs().takes(replica, command.length)) {
+            return OptionalLong.empty();
+        }
+        OptionalLong lsn = group.propose(command);
+        if (lsn.isPresent()) {
+            host.onProposed(id(), lsn.getAsLong());
+            replica.flushLater();
+        }
+        return lsn;
+    }
+
+    @Override
+    public void accessed(PlacementKey key, boolean writes) {
+        SplitLimits limits = shard.port().splitLimits();
+        if (heat.isWindowOver(limits, shard.nowNanos())) {
+            host.found(heat.endWindow(limits, shard.nowNanos()));
+        }
+        heat.count(key, writes);
+    }
+
+    /** What was asked of the whole says nothing of the part. */
+    public void coolDown() {
+        heat = new Heat(descriptor, shard.nowNanos());
+    }
+
+    private boolean diskIsFull() {
+        return shard.fullDisks().lacksRoom(replica.group(), shard.nowNanos());
+    }
+
+    @Override
+    public PartitionResponse notProposed() {
+        return diskIsFull() ? PartitionHost.DISK_FULL : PartitionHost.super.notProposed();
+    }
+
+    @Override
+    public void hastenStore(Urgency urgency) {
+        shard.port().hastenStore(urgency);
+    }
+
+    @Override
+    public boolean holdsLease() {
+        return group.holdsLease(shard.nowNanos());
+    }
+
+    @Override
+    public boolean servesEventually() {
+        long now = shard.nowNanos();
+        boolean upToDate =
+                group.leads()
+                        ? partition.serves()
+                        : group.exchangesWithLeader(now)
+                                && freshness.hasAllOf(group.leaderBallot());
+        if (upToDate) {
+            freshness.renew(now);
+        }
+        return freshness.within(shard.timing().eventualReadNanos(), now);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        Ballot ballot = group.leaderBallot();
+        return ballot.equals(Ballot.NONE) ? Optional.empty() : Optional.of(ballot.owner());
+    }
+
+    @Override
+    public void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged) {
+        shard.port()
+                .readStore(
+                        key,
+                        then,
+                        detail -> {
+                            damaged(detail);
+                            damaged.run();
+                        });
+    }
+
+    @Override
+    public void scan(
+            byte[] from, byte @Nullable [] to, boolean forward, Collector collector, ScanEnd end) {
+        shard.port()
+                .scanStore(
+                        new ShardPort.StoreScan(
+                                new StoreRange(from, Objects.requireNonNull(to)),
+                                forward,
+                                collector),
+                        () -> {
+                            shard.wake(replica); // A new leader may know its indexes only now.
+                            end.done();
+                        },
+                        detail -> {
+                            damaged(detail);
+                            end.damaged();
+                        });
+    }
+
+    @Override
+    public long forgottenLsn() {
+        return group.baseLsn();
+    }
+
+    @Override
+    public LogEntry remembered(long lsn) {
+        return group.entry(lsn);
+    }
+
+    @Override
+    public void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
+        shard.port()
+                .readLog(
+                        descriptor.group(),
+                        afterLsn,
+                        toLsn,
+                        new ChangeCollector(page),
+                        complete -> then.accept(complete == ShardPort.NOT_IN_LOG ? 0 : complete));
+    }
+
+    @Override
+    public long collectionBytesMax() {
+        return shard.collectionBytesMax();
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return shard.port().wallClockMillis();
+    }
+
+    @Override
+    public boolean hasGivenUp(Caller caller) {
+        return caller instanceof RemoteCaller remote && remote.hasGivenUp(shard.nowNanos());
+    }
+
+    @Override
+    public void answer(Caller caller, PartitionResponse response) {
+        if (caller instanceof OwnCaller own) {
+            own.answered(response);
+            return;
+        }
+        if (!(caller instanceof RemoteCaller(Address address, long callId, var _, var _))) {
+            throw new IllegalArgumentException("not a caller of this replica");
+        }
+        if (response instanceof PartitionResponse.Written
+                || response instanceof PartitionResponse.Finished) {
+            replica.indexes().tellProgress();
+        }
+        shard.send(address, new Message.PartitionAnswer(callId, response));
+    }
+
+    @Override
+    public void corrupt(byte[] key, String detail) {
+        if (shard.nowNanos() - reportAtNanos >= 0) {
+            reportAtNanos = shard.nowNanos() + REPORT_EVERY_NANOS;
+            shard.port().undecodable(id(), key, detail);
+        }
+        if (StoreKey.isRow(key)) {
+            damaged(detail); // A leader needs its group's rows, and another one may decode them.
+        }
+    }
+
+    @Override
+    public void retryLater(Runnable again) {
+        Ballot ballot = group.leaderBallot();
+        host.retryLater(() -> {
+            if (group.leads() && group.leaderBallot().equals(ballot)) {
+                again.run();
+            }
+        });
+    }
+
+    @Override
+    public void evaluationFailed(Throwable cause) {
+        shard.port().evaluationFailed(descriptor.group(), cause);
+    }
+
+    /** Reports that a read has met damage, which starts a repair. */
+    public void damaged(String detail) {
+        host.damaged(replica, detail);
+    }
+}

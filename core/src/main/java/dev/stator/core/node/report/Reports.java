@@ -1,0 +1,204 @@
+package dev.stator.core.node.report;
+
+import dev.stator.core.format.SplitHistory;
+import dev.stator.core.metadata.Members;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.leadership.LeadershipReturn;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MetadataMessage.GroupProgress;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.MadeSplit;
+import dev.stator.core.wire.MetadataMessage.OwnedPartition;
+import dev.stator.core.wire.MetadataMessage.ProgressTold;
+import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.MetadataMessage.PushSplits;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.SplitMessage.Finding;
+import dev.stator.model.table.MemberDescriptor;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Tells every MemDS and auto-admin of a shard's groups: news at once, and a slice of everything
+ * every second. Of that slice leaderships are {@linkplain LeadershipReturn brought back}.
+ */
+public final class Reports {
+    private static final long REPORT_NANOS = 1_000_000_000L;
+
+    /** Of the hottest partitions, told each second. */
+    private static final int FINDINGS_MAX = 256;
+
+    private final ShardContext shard;
+    private final RouteReporter routes = new RouteReporter();
+    private final Census census;
+    private final LeadershipReturn leaderships = new LeadershipReturn();
+    private final Map<GroupId, Finding> findings = new TreeMap<>();
+    private long nextNanos;
+
+    public Reports(ShardContext shard) {
+        this.shard = shard;
+        this.nextNanos = shard.nowNanos();
+        this.census =
+                new Census(
+                        (range, collector, done, damaged) ->
+                                shard.port()
+                                        .scanStore(
+                                                new ShardPort.StoreScan(range, true, collector),
+                                                done,
+                                                damaged),
+                        () -> shard.port().splitLimits().sizeBytes(),
+                        shard.nowNanos());
+    }
+
+    /** Which groups the shard leads, and which replicas it has. */
+    public RouteReporter routes() {
+        return routes;
+    }
+
+    public void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads) {
+        if (leads) {
+            routes.leads(
+                    new GroupRoute(
+                            replica.id(),
+                            shard.address().node(),
+                            replica.group().configuration().members(),
+                            ballot.round()));
+        } else {
+            routes.leadsNoMore(replica.id());
+            census.forget(replica.id());
+        }
+    }
+
+    /** Of a group's items when they were counted last; empty where this shard has not. */
+    public OptionalLong sizeBytes(GroupId group) {
+        return census.sizeBytes(group);
+    }
+
+    public void found(Finding finding) {
+        if (!finding.group().equals(GroupId.SYSTEM)) {
+            findings.put(finding.group(), finding);
+        }
+    }
+
+    /** What was counted of the replica is of more than it has. */
+    public void wasSplit(HostedReplica replica) {
+        replica.storage().coolDown();
+        findings.remove(replica.id());
+        census.forget(replica.id());
+        routes.tellAgain(replica.id());
+    }
+
+    /** Tells what the shard has come to lead, or has split, since the last time. */
+    public void tellNews(Map<GroupId, HostedReplica> replicas) {
+        routes.takeNews()
+                .ifPresent(news -> {
+                    tellMemDs(news, replicas);
+                    tellAdmins(news);
+                });
+    }
+
+    public void onTick(NavigableMap<GroupId, HostedReplica> replicas, long nowNanos) {
+        census.onTick(replicas, CountedReplica::new, nowNanos);
+        if (nowNanos - nextNanos >= 0) {
+            nextNanos = nowNanos + REPORT_NANOS;
+            PushRoutes slice = routes.nextRoutes();
+            tellMemDs(slice, replicas);
+            tellAdmins(slice);
+            tellAdmins(progress(slice, replicas));
+            tellAdmins(routes.nextReplicas());
+            tellAdmins(census.nextCounted());
+            tellFindings();
+            leaderships.look(
+                    led(slice, replicas).stream().map(LeadershipReturn::led).toList(), nowNanos);
+        }
+    }
+
+    private void tellFindings() {
+        List<Finding> told = new ArrayList<>(census.oversized());
+        findings.values().stream()
+                .sorted(Comparator.comparingLong(Finding::load).reversed())
+                .limit(FINDINGS_MAX)
+                .forEach(told::add);
+        findings.clear();
+        if (!told.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
+            tellAdmins(new SplitMessage.FindingsTold(told));
+        }
+    }
+
+    /** The system group stays where it is, and the control plane with it. */
+    private static List<HostedReplica> led(PushRoutes slice, Map<GroupId, HostedReplica> replicas) {
+        return slice.routes().stream()
+                .filter(route -> !route.group().equals(GroupId.SYSTEM))
+                .map(route -> replicas.get(route.group()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static ProgressTold progress(PushRoutes slice, Map<GroupId, HostedReplica> replicas) {
+        List<GroupProgress> progress = new ArrayList<>();
+        for (GroupRoute route : slice.routes()) {
+            HostedReplica replica = replicas.get(route.group());
+            if (replica != null) {
+                progress.add(
+                        new GroupProgress(
+                                route.group(),
+                                route.ballotRound(),
+                                replica.group().missingEntries()));
+            }
+        }
+        return new ProgressTold(progress);
+    }
+
+    /** The splits first: MemDS takes the route only of a group that it knows. */
+    private void tellMemDs(PushRoutes told, Map<GroupId, HostedReplica> replicas) {
+        List<MadeSplit> splits =
+                led(told, replicas).stream().flatMap(parent -> lastSplit(parent).stream()).toList();
+        if (!splits.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS_ANNOUNCED) {
+            tellMemDs(new PushSplits(splits));
+        }
+        tellMemDs(told);
+    }
+
+    private static Optional<MadeSplit> lastSplit(HostedReplica parent) {
+        return parent.partition().splits().last().map(split -> made(parent, split));
+    }
+
+    private static MadeSplit made(HostedReplica parent, SplitHistory.Split split) {
+        long child = split.child().value();
+        List<MemberDescriptor> members =
+                parent.group().configuration().members().stream().map(Members::describe).toList();
+        return new MadeSplit(
+                parent.id(),
+                new OwnedPartition(
+                        new TableId(parent.descriptor().tableId()),
+                        new PartitionDescriptor(child, split.range(), child, members)));
+    }
+
+    private void tellMemDs(Message message) {
+        for (NodeId node : shard.peers().memDsNodes()) {
+            shard.send(Address.memDs(node), message);
+        }
+    }
+
+    private void tellAdmins(Message message) {
+        for (NodeId node : shard.peers().storageNodes()) {
+            shard.send(Address.admin(node), message);
+        }
+    }
+}

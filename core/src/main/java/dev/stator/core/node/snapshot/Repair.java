@@ -1,0 +1,270 @@
+package dev.stator.core.node.snapshot;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.SnapshotMessage.RowsFound;
+import dev.stator.core.wire.SnapshotMessage.RowsWanted;
+import dev.stator.replication.Invariants;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.replication.Timing;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repairs one replica in place. The replica keeps its position and its sound rows, and goes on
+ * applying its log. It asks the other members in turn for the rows of its damaged ranges.
+ *
+ * <p>A round asks one member. It begins at the LSN that the replica has taken, and notes what later
+ * entries do to the damaged ranges. The member answers from a view at that LSN or a later one. Once
+ * the replica has taken the view's LSN too, it lays the noted changes over the rows: a key that was
+ * written since the round began has its last value, and any other one is the same at all three
+ * LSNs. The result replaces the range in one batch. The module Repairing specifies it.
+ *
+ * <p>A leader whose damage lasts hands over, each time after twice as long: another member may be
+ * able to serve these keys, or to go on with a snapshot.
+ */
+final class Repair {
+    /** A round ends once it has noted so many bytes of changes. */
+    static final long NOTED_BYTES_MAX = 4L << 20;
+
+    /** A member that has not answered so many questions in a row has had its turn. */
+    private static final int QUESTIONS_MAX = 8;
+
+    /** The pauses between rounds, and between hand-overs, are doubled so many times at most. */
+    private static final int DOUBLINGS_MAX = 4;
+
+    private final ShardContext shard;
+    private final SnapshotPace pace;
+    private final HostedReplica replica;
+    private final Timing timing;
+    private final LongSupplier ids;
+    private @Nullable Round round;
+    private int rounds;
+    private int roundsInVain;
+    private long roundAtNanos;
+    private long metUntilNanos;
+    private int handOvers;
+
+    /** When the replica was last seen to follow, or was found damaged. */
+    private long leadsSinceNanos;
+
+    /**
+     * @param ids of questions, never the same twice
+     */
+    Repair(ShardContext shard, SnapshotPace pace, HostedReplica replica, LongSupplier ids) {
+        this.shard = shard;
+        this.pace = pace;
+        this.replica = replica;
+        this.timing = shard.timing();
+        this.ids = ids;
+        this.roundAtNanos = shard.nowNanos();
+        this.metUntilNanos = shard.nowNanos();
+        this.leadsSinceNanos = shard.nowNanos();
+    }
+
+    /** A read has failed; the store may not know yet which keys are damaged. */
+    void met() {
+        metUntilNanos = shard.nowNanos() + timing.leaseNanos();
+    }
+
+    boolean wasMetLately() {
+        return metUntilNanos - shard.nowNanos() > 0;
+    }
+
+    boolean fetches() {
+        return round != null;
+    }
+
+    void onTick(boolean mayBeginRound) {
+        if (shard.port().storeIsBeingSalvaged()) {
+            met();
+        }
+        handOverIfDue();
+        if (round == null && mayBeginRound && shard.nowNanos() - roundAtNanos >= 0) {
+            beginRound();
+        }
+        if (round != null) {
+            round.advance();
+        }
+    }
+
+    private void handOverIfDue() {
+        long nowNanos = shard.nowNanos();
+        long patienceNanos = (2 * timing.leaseNanos()) << Math.min(handOvers, DOUBLINGS_MAX);
+        if (!replica.leads()) {
+            leadsSinceNanos = nowNanos;
+        } else if (nowNanos - leadsSinceNanos >= patienceNanos
+                && replica.group().hasSuccessor(nowNanos)) {
+            handOvers++;
+            leadsSinceNanos = nowNanos;
+            replica.handOver(nowNanos);
+        }
+    }
+
+    private void beginRound() {
+        List<NodeId> others =
+                replica.group().members().stream()
+                        .filter(member -> member.role() != Member.Role.LOG)
+                        .map(Member::node)
+                        .filter(node -> !node.equals(shard.address().node()))
+                        .filter(node -> shard.leases().hears(node, shard.nowNanos()))
+                        .toList();
+        Deque<StoreRange> damaged = new ArrayDeque<>();
+        for (StoreRange own : StoreKey.allOf(replica.partition().descriptor())) {
+            damaged.addAll(shard.port().damage().within(own));
+        }
+        if (shard.port().featureLevel() >= FeatureLevel.REPAIRS
+                && replica.partition().committedLsn() > 0
+                && !others.isEmpty()
+                && !damaged.isEmpty()) {
+            round = new Round(others.get(Math.floorMod(rounds++, others.size())), damaged);
+        }
+    }
+
+    /** The replica has taken an entry, and the store was given this batch. */
+    void onTaken(StoreBatch batch) {
+        if (round != null) {
+            round.note(batch);
+        }
+    }
+
+    void onRowsFound(RowsFound found) {
+        if (round != null) {
+            round.onRowsFound(found);
+        }
+    }
+
+    /** What one entry did to the ranges that are left. */
+    private record Change(List<RangeDelete> rangeDeletes, List<StoreWrite> writes) {}
+
+    private final class Round {
+        private final NodeId member;
+        private final Deque<StoreRange> left;
+        private final Partition partition = replica.partition();
+        private final ReplicaDescriptor descriptor = partition.descriptor();
+        private final long beganLsn = partition.committedLsn();
+        private final List<Change> changes = new ArrayList<>();
+        private long notedLsn = beganLsn;
+        private long notedBytes;
+        private long id = ids.getAsLong();
+        private int questions;
+        private long askAtNanos = shard.nowNanos();
+
+        /** Waits until the replica has taken its LSN. */
+        private @Nullable RowsFound answer;
+
+        Round(NodeId member, Deque<StoreRange> left) {
+            this.member = member;
+            this.left = left;
+        }
+
+        void note(StoreBatch batch) {
+            notedLsn = batch.appliedLsn();
+            List<StoreWrite> writes = batch.writes().stream().filter(this::isLeft).toList();
+            if (!writes.isEmpty() || !batch.rangeDeletes().isEmpty()) {
+                changes.add(new Change(batch.rangeDeletes(), writes));
+                notedBytes += StoreWrite.sizeBytes(writes);
+            }
+            if (notedBytes > NOTED_BYTES_MAX) {
+                end();
+            }
+        }
+
+        private boolean isLeft(StoreWrite write) {
+            return left.stream().anyMatch(range -> range.contains(write.key()));
+        }
+
+        void onRowsFound(RowsFound found) {
+            if (found.snapshotId() == id
+                    && found.lsn() >= beganLsn
+                    && left.element().contains(found.range())
+                    && found.rows().stream().allMatch(row -> found.range().contains(row.key()))) {
+                answer = found;
+                advance();
+            }
+        }
+
+        void advance() {
+            if (!replica.isUsable()
+                    || replica.partition() != partition
+                    || !partition.descriptor().equals(descriptor)) {
+                end(); // A snapshot or a split has come between.
+                return;
+            }
+            if (answer != null && answer.lsn() <= notedLsn) {
+                take(answer);
+            }
+            long nowNanos = shard.nowNanos();
+            if (left.isEmpty()) {
+                end();
+            } else if (nowNanos - askAtNanos >= 0 && pace.allows(nowNanos)) {
+                askAtNanos = nowNanos + timing.retransmitNanos();
+                if (++questions > QUESTIONS_MAX) {
+                    end();
+                } else if (answer == null && shard.port().storeKeepsUp()) {
+                    RowsWanted wanted = new RowsWanted(replica.id(), id, left.element(), beganLsn);
+                    shard.send(shard.storageOf(member), wanted);
+                }
+            }
+        }
+
+        private void take(RowsFound found) {
+            if (!found.range().isEmpty()) {
+                replace(found);
+                roundsInVain = 0;
+            }
+            left.remove().notBelow(found.range().to()).ifPresent(left::addFirst);
+            answer = null;
+            id = ids.getAsLong();
+            questions = 0;
+            askAtNanos = shard.nowNanos();
+        }
+
+        private void replace(RowsFound found) {
+            Invariants.check(
+                    notedLsn == partition.committedLsn(),
+                    "a repair has noted every entry that its replica has taken",
+                    notedLsn,
+                    partition.committedLsn());
+            NavigableMap<byte[], StoreWrite> rows = new TreeMap<>(Arrays::compareUnsigned);
+            found.rows().forEach(row -> rows.put(row.key(), SnapshotWriter.withOwnArray(row)));
+            for (Change change : changes) {
+                for (RangeDelete delete : change.rangeDeletes()) {
+                    rows.subMap(delete.range().from(), delete.range().to()).clear();
+                }
+                change.writes().forEach(write -> rows.put(write.key(), write));
+            }
+            List<StoreWrite> puts =
+                    rows.subMap(found.range().from(), found.range().to()).values().stream()
+                            .filter(StoreWrite.Put.class::isInstance)
+                            .toList();
+            shard.port().repairStore(partition.replacing(found.range(), puts));
+            shard.port().hastenStore(Urgency.NOW);
+            pace.spend(StoreWrite.sizeBytes(puts), shard.nowNanos());
+        }
+
+        /** The pause also lets the store write what it was given, and forget that damage. */
+        private void end() {
+            round = null;
+            int doublings = Math.min(roundsInVain++, DOUBLINGS_MAX);
+            roundAtNanos = shard.nowNanos() + (timing.retransmitNanos() << doublings);
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package dev.stator.core.node.snapshot;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.split.KeyOwnership;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.partition.PartitionHost.Urgency;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.SnapshotMessage.RowsFound;
+import dev.stator.core.wire.SnapshotMessage.RowsWanted;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The damage in the store, as far as it concerns a shard. The store says which keys it cannot read.
+ * Each replica that has some of them gets a {@link Repair}, and the shard reads rows for the
+ * repairs of other nodes.
+ */
+public final class Repairs {
+    /** So many replicas of a shard fetch rows at a time, and so many reads serve other nodes. */
+    static final int FETCHES_MAX = 4;
+
+    private final ShardContext shard;
+    private final SnapshotPace pace;
+    private final StoreViews views;
+    private final KeyOwnership ownership;
+    private final SnapshotReceiver receiver;
+    private final Map<HostedReplica, Repair> repairs = new LinkedHashMap<>();
+    private final List<Runnable> retries = new ArrayList<>();
+
+    /** The damage of which the store was told last that no replica here has any. */
+    private @Nullable StoreRanges disowned;
+
+    private long lookAtNanos;
+    private long lastId;
+    private int reads;
+
+    Repairs(
+            ShardContext shard,
+            SnapshotPace pace,
+            StoreViews views,
+            KeyOwnership ownership,
+            SnapshotReceiver receiver) {
+        this.shard = shard;
+        this.pace = pace;
+        this.views = views;
+        this.ownership = ownership;
+        this.receiver = receiver;
+        this.lookAtNanos = shard.nowNanos();
+        this.lastId = shard.leases().incarnation() << 32;
+    }
+
+    /** Whether the replica has keys that the store cannot read, or a read has just failed. */
+    public boolean isDamaged(HostedReplica replica) {
+        Repair repair = repairs.isEmpty() ? null : repairs.get(replica);
+        return replica.isUsable()
+                && (hasDamagedKeys(replica) || (repair != null && repair.wasMetLately()));
+    }
+
+    private boolean hasDamagedKeys(HostedReplica replica) {
+        StoreRanges damage = shard.port().damage();
+        return !damage.isEmpty()
+                && damage.intersects(StoreKey.allOf(replica.partition().descriptor()));
+    }
+
+    /** A read of the replica has failed. */
+    public void met(HostedReplica replica, String detail) {
+        if (replica.isUsable()) {
+            repairOf(replica, detail).met();
+        }
+    }
+
+    private Repair repairOf(HostedReplica replica, String detail) {
+        return repairs.computeIfAbsent(
+                replica,
+                _ -> {
+                    shard.port().damageFound(replica.id(), detail);
+                    return new Repair(shard, pace, replica, () -> ++lastId);
+                });
+    }
+
+    /** Null where the replica is not being repaired. */
+    private @Nullable Repair of(HostedReplica replica) {
+        return repairs.isEmpty() ? null : repairs.get(replica);
+    }
+
+    /** Runs what has met damage once more, after a short while. */
+    public void retryLater(Runnable again) {
+        retries.add(again);
+    }
+
+    /** Whether no rows are being fetched. */
+    boolean isIdle() {
+        return repairs.isEmpty() || fetches() == 0;
+    }
+
+    private long fetches() {
+        return repairs.values().stream().filter(Repair::fetches).count();
+    }
+
+    void onTick(Collection<HostedReplica> replicas) {
+        if (shard.nowNanos() - lookAtNanos >= 0) {
+            lookAtNanos = shard.nowNanos() + shard.timing().retransmitNanos();
+            look(replicas);
+            List<Runnable> due = List.copyOf(retries);
+            retries.clear();
+            due.forEach(Runnable::run);
+        }
+        if (repairs.isEmpty()) {
+            return;
+        }
+        long fetches = fetches();
+        for (Map.Entry<HostedReplica, Repair> each : List.copyOf(repairs.entrySet())) {
+            HostedReplica replica = each.getKey();
+            Repair repair = each.getValue();
+            if (isDamaged(replica)) {
+                fetches -= repair.fetches() ? 1 : 0;
+                repair.onTick(fetches < FETCHES_MAX);
+                fetches += repair.fetches() ? 1 : 0;
+            } else {
+                repairs.remove(replica);
+                if (replica.isUsable()) {
+                    shard.port().flushStore(() -> shard.port().damageRepaired(replica.id()));
+                }
+            }
+        }
+    }
+
+    private void look(Collection<HostedReplica> replicas) {
+        StoreRanges damage = shard.port().damage();
+        if (!damage.isEmpty()) {
+            for (HostedReplica replica : replicas) {
+                if (isDamaged(replica)) {
+                    repairOf(replica, "the store has lost some of its keys");
+                }
+            }
+        }
+        if ((disowned == null || !damage.equals(disowned)) && !mayNeed(damage)) {
+            disowned = damage;
+            shard.port().disownDamage(damage);
+        }
+    }
+
+    /** A part of a snapshot that has no replica at the moment may get one again. */
+    private boolean mayNeed(StoreRanges damage) {
+        return !damage.isEmpty() && (ownership.haveAnyOf(damage) || receiver.hasOrphans());
+    }
+
+    /** Passes the batch of a committed entry to the replica's repair, if it has one. */
+    public void onTaken(HostedReplica replica, StoreBatch batch) {
+        Repair repair = of(replica);
+        if (repair != null) {
+            repair.onTaken(batch);
+        }
+    }
+
+    void onRowsFound(HostedReplica replica, RowsFound found) {
+        Repair repair = of(replica);
+        if (repair != null) {
+            repair.onRowsFound(found);
+        }
+    }
+
+    // ---- For the repairs of other nodes
+
+    /** Where this replica cannot answer yet it says nothing, and is asked again. */
+    void onRowsWanted(HostedReplica replica, Address from, RowsWanted wanted) {
+        if (!replica.isUsable() || reads >= FETCHES_MAX) {
+            return;
+        }
+        if (replica.storage().appliedLsn() < wanted.notBelowLsn()) {
+            shard.port().hastenStore(Urgency.NOW);
+            return;
+        }
+        SnapshotView view = views.open();
+        StorePosition position = view.position(replica.id());
+        if (position.appliedLsn() >= wanted.notBelowLsn() && holds(replica, position, wanted)) {
+            new Reading(view, from, wanted, position.appliedLsn()).begin();
+        } else {
+            views.close(view);
+        }
+    }
+
+    private static boolean holds(HostedReplica replica, StorePosition at, RowsWanted wanted) {
+        return !at.isVoid()
+                && StoreKey.allOf(replica.descriptorAt(at.state())).stream()
+                        .anyMatch(own -> own.contains(wanted.range()));
+    }
+
+    /** Reads the first rows of a wanted range that are sound here, up to the size of a chunk. */
+    private final class Reading implements Collector {
+        private final SnapshotView view;
+        private final Address asker;
+        private final RowsWanted wanted;
+        private final long lsn;
+        private final int chunkBytes = shard.limits().snapshotChunkBytes();
+        private final List<StoreWrite> rows = new ArrayList<>();
+        private long bytes;
+
+        Reading(SnapshotView view, Address asker, RowsWanted wanted, long lsn) {
+            this.view = view;
+            this.asker = asker;
+            this.wanted = wanted;
+            this.lsn = lsn;
+        }
+
+        void begin() {
+            reads++;
+            StoreRanges sound = StoreRanges.of(wanted.range()).without(shard.port().damage());
+            if (sound.isEmpty()) {
+                end(new StoreRange(wanted.range().to(), wanted.range().to()));
+                return;
+            }
+            StoreRange first = sound.ranges().getFirst();
+            view.scan(
+                    new ShardPort.StoreScan(first, true, this),
+                    () -> end(bytes < chunkBytes ? first : upToLastRow(first)),
+                    _ -> end(rows.isEmpty() ? null : upToLastRow(first)));
+        }
+
+        @Override
+        public boolean collect(byte[] key, byte[] value) {
+            rows.add(new StoreWrite.Put(key, value));
+            bytes += key.length + value.length;
+            return bytes < chunkBytes;
+        }
+
+        private StoreRange upToLastRow(StoreRange range) {
+            return new StoreRange(range.from(), StoreRange.after(rows.getLast().key()));
+        }
+
+        private void end(@Nullable StoreRange read) {
+            reads--;
+            views.close(view);
+            if (read != null) {
+                SnapshotMessage found =
+                        new RowsFound(wanted.group(), wanted.snapshotId(), read, lsn, rows);
+                shard.send(asker, found);
+            }
+        }
+    }
+}

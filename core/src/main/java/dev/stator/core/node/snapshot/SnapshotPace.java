@@ -1,0 +1,108 @@
+package dev.stator.core.node.snapshot;
+
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.replication.GroupId;
+
+/**
+ * How fast a shard sends and takes the rows of snapshots, all of them together: as fast as it can
+ * while it has next to nothing else to do, else at a fixed rate, so that clients come first. A
+ * shard without clients keeps to that rate too while one of its senders is busy: else it would take
+ * the rate of each of them. What a shard with clients sends keeps to its {@link SendingRate} too.
+ */
+public final class SnapshotPace {
+    static final long BYTES_PER_SECOND = 8L << 20;
+
+    /** A shard is busy from so many requests and committed entries a second on. */
+    static final int BUSY_EVENTS = 50;
+
+    static final int PACED_PART = 4;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
+    private final SendingRate sending;
+    private long countedFromNanos;
+    private int events;
+    private long busyUntilNanos;
+    private long senderBusyUntilNanos;
+    private long nextAtNanos;
+    private long nextSentAtNanos;
+
+    SnapshotPace(long nowNanos) {
+        countedFromNanos = nowNanos;
+        busyUntilNanos = nowNanos;
+        senderBusyUntilNanos = nowNanos;
+        nextAtNanos = nowNanos;
+        nextSentAtNanos = nowNanos;
+        sending = new SendingRate(nowNanos);
+    }
+
+    public void onProposed(GroupId group, long lsn, long nowNanos) {
+        sending.onProposed(group, lsn, nowNanos);
+    }
+
+    public void onCommitted(GroupId group, long lsn, long nowNanos) {
+        onTraffic(nowNanos);
+        sending.onCommitted(group, lsn, nowNanos);
+    }
+
+    /** The shard has worked for a client. */
+    public void onTraffic(long nowNanos) {
+        if (nowNanos - countedFromNanos >= SECOND_NANOS) {
+            countedFromNanos = nowNanos;
+            events = 0;
+        }
+        if (++events == BUSY_EVENTS) {
+            busyUntilNanos = countedFromNanos + 2 * SECOND_NANOS;
+        }
+    }
+
+    void onBusySender(long nowNanos) {
+        senderBusyUntilNanos = nowNanos + 2 * SECOND_NANOS;
+    }
+
+    boolean allows(long nowNanos) {
+        return !isPaced(nowNanos) || nowNanos - nextAtNanos >= 0;
+    }
+
+    void spend(long bytes, long nowNanos) {
+        if (isPaced(nowNanos)) {
+            nextAtNanos = after(nextAtNanos, bytes * SECOND_NANOS / BYTES_PER_SECOND, nowNanos);
+        }
+    }
+
+    boolean allowsSending(long nowNanos) {
+        return allows(nowNanos) && (!isBusy(nowNanos) || nowNanos - nextSentAtNanos >= 0);
+    }
+
+    void spendOnSending(long bytes, long nowNanos) {
+        spend(bytes, nowNanos);
+        if (isBusy(nowNanos)) {
+            sending.onRowsSent(nowNanos);
+            long pauseNanos = bytes * SECOND_NANOS / sending.bytesPerSecond(nowNanos);
+            nextSentAtNanos = after(nextSentAtNanos, pauseNanos, nowNanos);
+        }
+    }
+
+    private static long after(long dueNanos, long pauseNanos, long nowNanos) {
+        // A tick comes late, and that is not to add to the pause.
+        long earliest = nowNanos - ShardContext.TICK_NANOS;
+        return (dueNanos - earliest > 0 ? dueNanos : earliest) + pauseNanos;
+    }
+
+    /**
+     * How much to read for the next chunk. Beside clients it is less than one tick's worth: each
+     * thread on its way holds requests up for as long as it works on it.
+     */
+    int rowBytes(int chunkBytes, long nowNanos) {
+        return isPaced(nowNanos) ? Math.ceilDiv(chunkBytes, PACED_PART) : chunkBytes;
+    }
+
+    private boolean isPaced(long nowNanos) {
+        return isBusy(nowNanos) || senderBusyUntilNanos - nowNanos > 0;
+    }
+
+    /** With clients of its own. */
+    boolean isBusy(long nowNanos) {
+        return busyUntilNanos - nowNanos > 0;
+    }
+}

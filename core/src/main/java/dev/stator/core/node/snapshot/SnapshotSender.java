@@ -1,0 +1,90 @@
+package dev.stator.core.node.snapshot;
+
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.split.SplitApplier;
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The snapshots that a shard sends, and the views of the store that they are read from. */
+public final class SnapshotSender {
+    /** Copies that one shard sends at a time; others wait to be asked for again. */
+    static final int TRANSFERS_MAX = 2;
+
+    private final ShardContext shard;
+    private final SnapshotPace pace;
+    private final StoreViews views;
+    private final SplitApplier splits;
+    private final Map<Target, SnapshotTransfer> transfers = new LinkedHashMap<>();
+    private long nextId;
+
+    private record Target(GroupId group, NodeId follower) {}
+
+    SnapshotSender(ShardContext shard, SnapshotPace pace, StoreViews views, SplitApplier splits) {
+        this.shard = shard;
+        this.pace = pace;
+        this.views = views;
+        this.splits = splits;
+        this.nextId = shard.leases().incarnation() << 32;
+    }
+
+    SnapshotPace pace() {
+        return pace;
+    }
+
+    StoreViews views() {
+        return views;
+    }
+
+    SplitApplier splits() {
+        return splits;
+    }
+
+    /** The follower lacks items, or what the log no longer holds. */
+    public void offer(HostedReplica replica, NodeId follower) {
+        Target target = new Target(replica.id(), follower);
+        if (replica.storage().appliedLsn() >= replica.group().snapshotNotBelow(follower)
+                && !splits.holdsSnapshotBack(replica)
+                && !transfers.containsKey(target)
+                && transfers.size() < TRANSFERS_MAX
+                && shard.logs().hasRoom()) {
+            SnapshotTransfer transfer =
+                    new SnapshotTransfer(shard, this, replica, follower, nextId++);
+            transfers.put(target, transfer);
+            transfer.begin();
+        }
+    }
+
+    /** An answer of a receiver. */
+    void onMessage(NodeId from, SnapshotMessage message) {
+        SnapshotTransfer transfer = transfers.get(new Target(message.group(), from));
+        if (transfer != null) {
+            transfer.onMessage(message);
+        }
+    }
+
+    void ended(GroupId group, NodeId follower) {
+        transfers.remove(new Target(group, follower));
+    }
+
+    /** Whether none is being sent. */
+    boolean isEmpty() {
+        return transfers.isEmpty();
+    }
+
+    void onTick() {
+        if (!transfers.isEmpty()) {
+            List.copyOf(transfers.values()).forEach(SnapshotTransfer::onTick);
+        }
+    }
+
+    /** Closes every view; nothing reads them any more. */
+    void close() {
+        views.closeAll();
+        transfers.clear();
+    }
+}

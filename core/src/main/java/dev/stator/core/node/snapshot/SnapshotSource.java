@@ -1,0 +1,246 @@
+package dev.stator.core.node.snapshot;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.partition.LogReplay;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.SnapshotCursor;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Reads a leader's replica piece by piece. Rows come from a view of the store, in key order. When
+ * the log has grown by enough above that view a newer one takes its place, and the next pieces are
+ * what the entries between the two did to the rows that were read before. So after each piece all
+ * rows below the cursor are as they were at one LSN, and a copy that takes an hour needs the log of
+ * seconds only.
+ */
+final class SnapshotSource {
+    /** The log grows by the bytes of so many chunks before a newer view is taken. */
+    static final int CHUNKS_PER_VIEW = 16;
+
+    /** Entries are replayed by the shard's own thread. */
+    private static final int ENTRIES_PER_PIECE_MAX = 256;
+
+    private static final byte[] ABOVE_ALL_KEYS = {(byte) 0xFF};
+
+    /** What takes a receiver from one cursor to the next. */
+    record Piece(
+            SnapshotCursor from,
+            SnapshotCursor to,
+            List<RangeDelete> rangeDeletes,
+            List<StoreWrite> writes) {
+        boolean isLast() {
+            return Arrays.equals(to.key(), ABOVE_ALL_KEYS);
+        }
+    }
+
+    private final HostedReplica replica;
+    private final StoreViews views;
+    private final LogReplay replay;
+    private final int chunkBytes;
+    private SnapshotView view;
+    private StorePosition viewed;
+    private SnapshotCursor cursor = SnapshotCursor.START;
+
+    /** The bytes of the entries above the view, up to an LSN. */
+    private long grownBytes;
+
+    private long countedLsn;
+
+    /** A thread reads the view, which cannot be closed before that is done. */
+    private boolean reading;
+
+    private boolean ended;
+
+    SnapshotSource(HostedReplica replica, StoreViews views, int chunkBytes) {
+        this.replica = replica;
+        this.views = views;
+        this.replay = new LogReplay(replica.descriptor());
+        this.chunkBytes = chunkBytes;
+        this.view = views.open();
+        this.viewed = view.position(replica.id());
+        this.countedLsn = viewed.appliedLsn();
+    }
+
+    /** Of the rows that are read next. */
+    long viewedLsn() {
+        return viewed.appliedLsn();
+    }
+
+    /**
+     * Goes on from what a receiver has, where the log reaches back to that; else from the start.
+     *
+     * @return above which LSN the log is needed
+     */
+    long resume(SnapshotCursor held) {
+        if (held.isStart() || held.lsn() < replica.group().baseLsn() || isSplitSince(held)) {
+            return viewed.appliedLsn();
+        }
+        cursor = held;
+        return held.lsn();
+    }
+
+    /** Whether the log has what the receiver lacks, and the view no less than the receiver. */
+    boolean canGoOn() {
+        long neededLsn = cursor.isStart() ? viewed.appliedLsn() : cursor.lsn();
+        return neededLsn >= replica.group().baseLsn()
+                && neededLsn <= viewed.appliedLsn()
+                && !isSplitSince(cursor);
+    }
+
+    /** A copy is of one range from its first row to its last. */
+    private boolean isSplitSince(SnapshotCursor from) {
+        return !from.isStart()
+                && !replica.descriptorAt(from.state()).equals(replica.descriptorAt(viewed.state()));
+    }
+
+    boolean isReading() {
+        return reading;
+    }
+
+    /** Whether {@link #readChanges} comes next, and not {@link #readRows}. */
+    boolean hasChanges() {
+        return !cursor.isStart() && cursor.lsn() < viewed.appliedLsn();
+    }
+
+    /** Takes a newer view where it is time; rows are to have been read since the last one. */
+    void followLog() {
+        if (!canGoOn()) {
+            return;
+        }
+        while (countedLsn < replica.storage().appliedLsn()) {
+            grownBytes += replica.group().entry(++countedLsn).sizeBytes();
+        }
+        if (grownBytes >= (long) CHUNKS_PER_VIEW * chunkBytes) {
+            views.close(view);
+            view = views.open();
+            viewed = view.position(replica.id());
+            countedLsn = viewed.appliedLsn();
+            grownBytes = 0;
+        }
+    }
+
+    Piece readChanges() {
+        SnapshotCursor from = cursor;
+        List<RangeDelete> deletes = new ArrayList<>();
+        List<StoreWrite> writes = new ArrayList<>();
+        long toLsn = Math.min(viewed.appliedLsn(), from.lsn() + ENTRIES_PER_PIECE_MAX);
+        long bytes = 0;
+        while (cursor.lsn() < toLsn && bytes < chunkBytes) {
+            StoreBatch batch =
+                    replay.batchOf(replica.group().entry(cursor.lsn() + 1), cursor.state());
+            if (!batch.rangeDeletes().isEmpty() && !writes.isEmpty()) {
+                break; // Ranges are deleted before all writes of a piece.
+            }
+            for (RangeDelete delete : batch.rangeDeletes()) {
+                delete.range().below(from.key()).map(RangeDelete::new).ifPresent(deletes::add);
+            }
+            for (StoreWrite write : batch.writes()) {
+                if (Arrays.compareUnsigned(write.key(), from.key()) < 0) {
+                    writes.add(write);
+                    bytes += write.sizeBytes();
+                }
+            }
+            cursor = new SnapshotCursor(from.key(), batch.appliedLsn(), batch.state());
+        }
+        return new Piece(from, cursor, deletes, writes);
+    }
+
+    /**
+     * Neither completion is called once it has ended.
+     *
+     * @param fullBytes from which on no row is added
+     */
+    void readRows(int fullBytes, Consumer<Piece> then, Runnable damaged) {
+        Deque<StoreRange> left = new ArrayDeque<>();
+        for (StoreRange range : StoreKey.allOf(replica.descriptorAt(viewed.state()))) {
+            range.notBelow(cursor.key()).ifPresent(left::add);
+        }
+        reading = true;
+        new Rows(left, fullBytes, then, damaged).readOn();
+    }
+
+    /** Collects from one range after the other until the piece is full. */
+    private final class Rows implements Collector {
+        private final Deque<StoreRange> left;
+        private final int fullBytes;
+        private final Consumer<Piece> then;
+        private final Runnable damaged;
+        private final List<StoreWrite> rows = new ArrayList<>();
+        private long bytes;
+
+        Rows(Deque<StoreRange> left, int fullBytes, Consumer<Piece> then, Runnable damaged) {
+            this.left = left;
+            this.fullBytes = fullBytes;
+            this.then = then;
+            this.damaged = damaged;
+        }
+
+        @Override
+        public boolean collect(byte[] key, byte[] value) {
+            rows.add(new StoreWrite.Put(key, value));
+            bytes += key.length + value.length;
+            return bytes < fullBytes;
+        }
+
+        void readOn() {
+            boolean isFull = bytes >= fullBytes;
+            if (!ended && !isFull && !left.isEmpty()) {
+                view.scan(
+                        new ShardPort.StoreScan(left.remove(), true, this),
+                        this::readOn,
+                        this::onDamage);
+            } else if (isStillWanted()) {
+                deliver(isFull ? StoreRange.after(rows.getLast().key()) : ABOVE_ALL_KEYS);
+            }
+        }
+
+        private void deliver(byte[] toKey) {
+            SnapshotCursor from = cursor;
+            cursor = new SnapshotCursor(toKey, viewed.appliedLsn(), viewed.state());
+            then.accept(new Piece(from, cursor, List.of(), rows));
+        }
+
+        /** The rows before the damage are sent: the next leader may lack just these. */
+        private void onDamage(String detail) {
+            replica.storage().damaged(detail);
+            if (!isStillWanted()) {
+                return;
+            }
+            if (rows.isEmpty()) {
+                damaged.run();
+            } else {
+                deliver(StoreRange.after(rows.getLast().key()));
+            }
+        }
+
+        /** The reading is over. */
+        private boolean isStillWanted() {
+            reading = false;
+            if (ended) {
+                views.close(view);
+            }
+            return !ended;
+        }
+    }
+
+    /** Closes the view, once nobody reads it. */
+    void end() {
+        ended = true;
+        if (!reading) {
+            views.close(view);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.stator.core.node.snapshot;
+
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.split.KeyOwnership;
+import dev.stator.core.node.split.SplitApplier;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.SnapshotMessage;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/** The copies of replicas and of damaged ranges that a shard sends and receives, at one pace. */
+public record Snapshots(
+        SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace pace, Repairs repairs) {
+
+    public static Snapshots create(
+            ShardContext shard, KeyOwnership ownership, SplitApplier splits) {
+        SnapshotPace pace = new SnapshotPace(shard.nowNanos());
+        StoreViews views = new StoreViews(shard.port());
+        SnapshotReceiver receiver = new SnapshotReceiver(shard, pace, ownership);
+        return new Snapshots(
+                new SnapshotSender(shard, pace, views, splits),
+                receiver,
+                pace,
+                new Repairs(shard, pace, views, ownership, receiver));
+    }
+
+    /**
+     * @param replica of the message's group, where the shard has one
+     */
+    public void onMessage(
+            @Nullable HostedReplica replica, Address from, SnapshotMessage message, long nowNanos) {
+        if (message instanceof SnapshotMessage.SnapshotWanted
+                || message instanceof SnapshotMessage.SnapshotRefused
+                || message instanceof SnapshotMessage.SnapshotTaken) {
+            sender.onMessage(from.node(), message);
+        } else if (message instanceof SnapshotMessage.SenderBusy) {
+            pace.onBusySender(nowNanos);
+        } else if (replica != null && !replica.stopped()) {
+            switch (message) {
+                case SnapshotMessage.RowsWanted wanted ->
+                        repairs.onRowsWanted(replica, from, wanted);
+                case SnapshotMessage.RowsFound found -> repairs.onRowsFound(replica, found);
+                default -> receiver.onMessage(replica, from, message);
+            }
+        }
+    }
+
+    public void onTick(Collection<HostedReplica> replicas) {
+        sender.onTick();
+        receiver.onTick();
+        repairs.onTick(replicas);
+    }
+
+    /** Whether nothing waits for time to pass. */
+    public boolean isIdle() {
+        return sender.isEmpty() && receiver.isIdle() && repairs.isIdle();
+    }
+
+    /** Nothing reads or writes for them any more. */
+    public void close() {
+        sender.close();
+        receiver.forgetAll();
+    }
+}

@@ -1,0 +1,247 @@
+package dev.stator.core.node.split;
+
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.store.RangeDelete;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which replica of a shard has which keys of the store.
+ *
+ * <p>A node may have a replica of a child while that of its parent has not come to the split, or
+ * never will: it gets a snapshot, or goes. So the ranges that replicas began with overlap. The keys
+ * that they hold never do:
+ *
+ * <ul>
+ *   <li>A replica takes no snapshot while another one holds its first key.
+ *   <li>It takes none from before a split whose child has a replica here.
+ *   <li>It deletes what it began with, less what others hold or will delete themselves.
+ * </ul>
+ *
+ * A replica that is dropped counts until its tombstone is durable.
+ */
+public final class KeyOwnership {
+    private final ShardPort port;
+    private final SplitHost host;
+
+    /** By the first keys of the replicas. The order of the outer map has no effect. */
+    private final Map<Long, NavigableMap<PlacementKey, HostedReplica>> tables = new HashMap<>();
+
+    /** Groups whose first record is on its way to the WAL. Never iterated. */
+    private final Set<GroupId> unlogged = new HashSet<>();
+
+    /** The children whose first batch is on its way to the store. It is never iterated. */
+    private final Map<HostedReplica, StoreBatch> filling = new HashMap<>();
+
+    public KeyOwnership(ShardPort port, SplitHost host) {
+        this.port = port;
+        this.host = host;
+    }
+
+    public void add(HostedReplica replica) {
+        ReplicaDescriptor origin = replica.descriptor();
+        tables.computeIfAbsent(origin.tableId(), _ -> new TreeMap<>())
+                .put(origin.range().from(), replica);
+    }
+
+    /** Until {@link #logged} the replica gets no rows: a start would not know whose they are. */
+    public void awaitsLog(GroupId group) {
+        unlogged.add(group);
+    }
+
+    public void logged(GroupId group) {
+        unlogged.remove(group);
+    }
+
+    public boolean mayGetRows(GroupId group) {
+        return !unlogged.contains(group);
+    }
+
+    /** Passes keys from a parent to its child, with the batch that the store is about to get. */
+    void beginFilling(HostedReplica child, StoreBatch first) {
+        Invariants.check(
+                mayGetRows(child.id()) && !child.storage().hasItems(),
+                "only a child that is in the WAL and has no items gets keys of its parent",
+                child.id().value(),
+                first.appliedLsn());
+        filling.put(child, first);
+    }
+
+    /**
+     * Returns the child's first batch if the store has applied it at this LSN, and null otherwise.
+     */
+    @Nullable StoreBatch endFilling(HostedReplica child, long lsn) {
+        StoreBatch first = filling.isEmpty() ? null : filling.get(child);
+        return first == null || first.appliedLsn() != lsn ? null : filling.remove(child);
+    }
+
+    void abandonFilling(HostedReplica child) {
+        filling.remove(child);
+    }
+
+    /** Takes a replica that was dropped out of the store. */
+    public void remove(HostedReplica replica) {
+        ReplicaDescriptor origin = replica.descriptor();
+        NavigableMap<PlacementKey, HostedReplica> table = of(origin);
+        table.remove(origin.range().from(), replica);
+        if (table.isEmpty()) {
+            tables.remove(origin.tableId());
+        }
+        remove(origin);
+    }
+
+    /** Takes what a former replica has left out of the store. */
+    public void remove(ReplicaDescriptor origin) {
+        List<RangeDelete> gone = vacate(origin).stream().map(RangeDelete::new).toList();
+        HostedReplica present = of(origin).get(origin.range().from());
+        Invariants.check(
+                present == null || !present.id().equals(origin.group()),
+                "only a group without a replica is removed from the store",
+                origin.group(),
+                origin.range());
+        port.applyToStore(StoreBatch.removing(origin.group().value(), gone));
+    }
+
+    private NavigableMap<PlacementKey, HostedReplica> of(ReplicaDescriptor origin) {
+        return tables.getOrDefault(origin.tableId(), new TreeMap<>());
+    }
+
+    /** Whether no other replica holds the first key of this one, nor is about to give it. */
+    public boolean isFree(HostedReplica replica) {
+        return !filling.containsKey(replica) && !awaitsSplit(replica.descriptor());
+    }
+
+    /**
+     * Whether a replica here holds the first key of a child, and so has yet to come to its split.
+     */
+    public boolean awaitsSplit(ReplicaDescriptor child) {
+        PlacementKey from = child.range().from();
+        for (HostedReplica before : of(child).headMap(from, false).descendingMap().values()) {
+            if (holdsKeys(before)) {
+                return before.partition().descriptor().range().contains(from);
+            }
+        }
+        return false;
+    }
+
+    private boolean holdsKeys(HostedReplica replica) {
+        return replica.storage().hasItems() || filling.containsKey(replica);
+    }
+
+    /** Whether a replica may take a snapshot of the partition in this state. */
+    public boolean admits(HostedReplica replica, byte[] state) {
+        KeyRange range = replica.descriptorAt(state).range();
+        PlacementKey next = of(replica.descriptor()).higherKey(range.from());
+        return isFree(replica) && (next == null || !range.contains(next));
+    }
+
+    /**
+     * The ranges of the store that a replica is about to delete, in their order. Parts of snapshots
+     * that others have there are given up.
+     */
+    public List<StoreRange> vacate(ReplicaDescriptor origin) {
+        host.giveUpOrphans(origin);
+        if (awaitsSplit(origin)) {
+            return unheld(origin, List.of(StoreKey.rowsOf(origin.group())));
+        }
+        KeyRange range = origin.range();
+        for (HostedReplica before :
+                of(origin).headMap(range.from(), false).descendingMap().values()) {
+            if (holdsKeys(before)) {
+                break; // No part reaches over keys that are held.
+            }
+            host.giveUpPart(before, range.from());
+        }
+        PlacementKey free = range.from();
+        List<StoreRange> ranges = new ArrayList<>();
+        for (HostedReplica after : of(origin).tailMap(range.from(), false).values()) {
+            KeyRange taken = after.descriptor().range();
+            if (free == null || !range.contains(taken.from())) {
+                break;
+            }
+            if (taken.from().compareTo(free) >= 0) {
+                add(origin, new KeyRange(free, taken.from()), ranges);
+                free = taken.to();
+            }
+        }
+        if (free != null && range.contains(free)) {
+            add(origin, new KeyRange(free, range.to()), ranges);
+        }
+        ranges.add(StoreKey.rowsOf(origin.group()));
+        ranges.sort(Comparator.comparing(StoreRange::from, Arrays::compareUnsigned));
+        return unheld(origin, ranges);
+    }
+
+    /** Checks that no replica here holds a key of the ranges, and returns them. */
+    private List<StoreRange> unheld(ReplicaDescriptor origin, List<StoreRange> ranges) {
+        StoreRanges deleted = StoreRanges.of(ranges);
+        PlacementKey from = origin.range().from();
+        Stream<HostedReplica> before =
+                of(origin).headMap(from, false).descendingMap().values().stream()
+                        .filter(this::holdsKeys)
+                        .limit(1);
+        Stream<HostedReplica> within =
+                of(origin).tailMap(from, true).values().stream()
+                        .takeWhile(
+                                other -> origin.range().contains(other.descriptor().range().from()))
+                        .filter(this::holdsKeys);
+        Stream.concat(before, within)
+                .forEach(other ->
+                        Invariants.check(
+                                !deleted.intersects(keysOf(other)),
+                                "no keys are deleted that a replica holds",
+                                origin.group(),
+                                other.id()));
+        return ranges;
+    }
+
+    /** A replica without items may have a part of a snapshot anywhere in its first range. */
+    private List<StoreRange> keysOf(HostedReplica replica) {
+        return StoreKey.allOf(
+                replica.storage().hasItems()
+                        ? replica.partition().descriptor()
+                        : replica.descriptor());
+    }
+
+    /** Whether any of the keys may belong to a replica of this shard. */
+    public boolean haveAnyOf(StoreRanges keys) {
+        return tables.values().stream()
+                .flatMap(table -> table.values().stream())
+                .anyMatch(replica -> keys.intersects(keysOf(replica)));
+    }
+
+    /** Makes the position of a group void, which gives up any part of a snapshot. */
+    public void markVoid(GroupId group) {
+        Invariants.check(
+                host.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),
+                "the position of a replica with items is never voided");
+        port.applyToStore(StorePosition.voiding(group));
+    }
+
+    private static void add(ReplicaDescriptor origin, KeyRange keys, List<StoreRange> ranges) {
+        if (!keys.isEmpty()) {
+            ranges.addAll(StoreKey.sharedOf(origin.withRange(keys)));
+        }
+    }
+}
