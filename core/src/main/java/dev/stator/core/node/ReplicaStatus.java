@@ -17,21 +17,22 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * What a replica is doing.
+ * The state of one replica at one moment.
  *
- * @param serves leads, has applied all and holds a lease
- * @param leaderBallot NONE where it knows no leader
+ * @param serves whether it leads, has applied its log and holds a lease
+ * @param leaderBallot NONE if it knows no leader
  * @param configuration the members, as far as it knows
- * @param whole it has its items; else they are on their way from the leader
- * @param damaged it knows of damage in its items that is not repaired yet, or its store is being
- *     salvaged
- * @param indexLags how far each global secondary index is behind this partition, by the identity of
- *     the index; known where it leads
- * @param expired known where it leads
- * @param timestampsAheadMillis of the clock, where that stops transactions; else zero
- * @param missingEntries of the log, by member; known where it leads
- * @param origin with the range that the partition began with
- * @param heat what follows from the requests that it has taken lately
+ * @param whole whether it has its items
+ * @param damaged whether it knows of damage in its items that is not repaired yet, or its store is
+ *     being salvaged
+ * @param indexLags how far each global secondary index is behind this partition; known only on the
+ *     leader
+ * @param expired what time to live has deleted; known only on the leader
+ * @param timestampsAheadMillis how far its timestamps are ahead of the clock if that stops
+ *     transactions, and zero otherwise
+ * @param missingEntries the number of entries that each member lacks; known only on the leader
+ * @param origin the descriptor with the range that the partition had before any split
+ * @param heat the verdict on its recent requests
  */
 public record ReplicaStatus(
         GroupId group,

@@ -70,8 +70,8 @@ public final class StorageShard {
     // ---- Events
 
     /**
-     * A message that comes before the start is lost: a replica whose log has not been replayed to
-     * its end must neither answer nor be taken for one that is not here. Senders repeat themselves.
+     * Handles a message. One that comes before the start is dropped, and its sender retries: until
+     * its log is replayed, a replica must neither answer nor appear absent.
      */
     public void onMessage(Envelope envelope, long now) {
         shard.beginEvent(now);
@@ -89,7 +89,7 @@ public final class StorageShard {
             case MetadataMessage.GroupsEnded(var groups) -> replicas.tombstones().onEnded(groups);
             case Message.HostReplica(long callId, ReplicaDescriptor descriptor) -> {
                 replicas.host(descriptor);
-                if (from.role() != Address.Role.STORAGE) { // A leader hears it from the replica.
+                if (from.role() != Address.Role.STORAGE) { // The replica itself answers a leader.
                     answerWhenDurable(from, new Message.ReplicaHosted(callId, descriptor.group()));
                 }
             }
@@ -133,7 +133,7 @@ public final class StorageShard {
                 && from.node().equals(shard.address().node())
                 && replica.leads()
                 && !call.isOfTerm(replica.group().leaderBallot().round())) {
-            // Since that term another auto-admin may have said that what it writes has ended.
+            // A later auto-admin may have declared that the groups in this write have ended.
             shard.send(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
         } else {
             replica.storage().onCall(from, call);
@@ -201,19 +201,19 @@ public final class StorageShard {
         shard.send(shard.storageOf(to), new Message.BetweenNodes(message));
     }
 
-    /** The first so many records of this shard are durable. */
+    /** Reports that the shard's first {@code records} records are durable. */
     public void onLogSynced(long records, long now) {
         shard.beginEvent(now);
         shard.tickets().onSynced(records);
     }
 
-    /** What a replica has waited for is there. */
+    /** Runs a completion of the port as an event. */
     public void resume(Runnable then, long now) {
         shard.beginEvent(now);
         then.run();
     }
 
-    /** The store has applied the group's log up to the LSN. */
+    /** Reports that the store has applied the group's log up to the LSN. */
     public void onStoreApplied(GroupId group, long lsn, long now) {
         shard.beginEvent(now);
         HostedReplica replica = replicas.find(group);
@@ -230,7 +230,7 @@ public final class StorageShard {
         }
     }
 
-    /** The store holds these groups' effects on disk up to these LSNs. */
+    /** Reports that the store has these groups' logs on disk up to these LSNs. */
     public void onStoreFlushed(Map<Long, Long> lsns, long now) {
         shard.beginEvent(now);
         shard.checkpoints().onFlushed();
@@ -243,7 +243,10 @@ public final class StorageShard {
         });
     }
 
-    /** The WAL wants the group's records in its present segment, so that an old one can go. */
+    /**
+     * Asks for the group's state in the WAL's current segment, so that an old segment can be
+     * deleted.
+     */
     public void checkpoint(GroupId group, long now) {
         shard.beginEvent(now);
         HostedReplica replica = replicas.find(group);
@@ -253,12 +256,12 @@ public final class StorageShard {
         }
     }
 
-    /** The cluster has these nodes from now on. */
+    /** Takes the cluster's new list of nodes. */
     public void onNodes(List<ClusterNode> nodes) {
         shard.peers().become(nodes);
     }
 
-    /** Lets time pass; to be called after {@link #idleNanos}. */
+    /** Lets time pass. Call it when {@link #idleNanos} have elapsed. */
     public void onTick(long now) {
         shard.beginEvent(now);
         if (!replicas.isStarted()) {
@@ -281,8 +284,8 @@ public final class StorageShard {
     }
 
     /**
-     * After how long time should pass next: where nothing is under way, not before a heartbeat is
-     * due or another node counts as silent.
+     * Returns the time until the next tick. An idle shard needs none until a heartbeat is due or
+     * another node counts as silent.
      */
     public long idleNanos(long now) {
         long idle = Math.min(shard.awake().idleNanos(now), shard.leases().idleNanos(now));

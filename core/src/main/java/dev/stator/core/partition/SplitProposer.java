@@ -37,15 +37,15 @@ import java.util.concurrent.TimeUnit;
  * another member knows the entry to be committed.
  */
 public final class SplitProposer {
-    /** For how long writes wait for what is under way. */
+    /** Writes wait at most this long for the work under way to drain. */
     static final long DRAIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The replica's group and its indexes. */
     public interface Group {
-        /** Why no split is to be tried now, for people. */
+        /** Returns the reason not to try a split at the moment, as text for operators. */
         Optional<String> obstacle();
 
-        /** Why the entry cannot be proposed yet, for people. */
+        /** Returns the reason why the entry cannot be proposed yet, as text for operators. */
         Optional<String> underWay();
 
         List<Member> members();
@@ -53,7 +53,7 @@ public final class SplitProposer {
         long nextLsn();
     }
 
-    /** What the entry is made from. */
+    /** The state of the partition from which the entry is built. */
     record Parts(
             Serving serving,
             Writes writes,
@@ -76,7 +76,7 @@ public final class SplitProposer {
     private Phase phase = Phase.IDLE;
     private long deadlineNanos;
 
-    /** Of the entry that makes or declines the split; zero where none is under way. */
+    /** The LSN of the entry that makes or declines the split, or zero if none is under way. */
     private long proposedLsn;
 
     private String obstacle = "";
@@ -87,7 +87,7 @@ public final class SplitProposer {
         this.parts = parts;
     }
 
-    /** Whether the request was taken, to be handled or refused when the split is decided. */
+    /** Returns whether the request is held, to be handled or refused when the split is decided. */
     boolean holdsBack(Caller caller, PartitionRequest<?> request) {
         if (phase == Phase.IDLE
                 || (phase == Phase.DRAINING && !(request instanceof PartitionRequest.OnItem))) {
@@ -152,7 +152,10 @@ public final class SplitProposer {
         return Optional.empty();
     }
 
-    /** Whether the partition knows its table as auto-admin does; else it is about to. */
+    /**
+     * Returns whether the partition has the same definition of its table as auto-admin. If not, it
+     * soon will.
+     */
     private boolean knows(SplitPartition order) {
         TableRules rules = parts.rules();
         Optional<TableView> unknown =
@@ -256,7 +259,7 @@ public final class SplitProposer {
         end().forEach(each -> partition.handle(each.caller(), each.request()));
     }
 
-    /** This replica leads no more. */
+    /** Abandons the split, because this replica has lost the leadership. */
     void abandon() {
         proposedLsn = 0;
         obstacle = "";

@@ -11,52 +11,54 @@ import java.util.SequencedSet;
 import java.util.TreeMap;
 
 /**
- * The replicas of a shard to which passing time means something: those that have something under
- * way, and those that wait for a moment. All others cost memory only, however many they are.
+ * Schedules the ticks of a shard's replicas. A replica is awake while it has work under way, and
+ * otherwise sleeps until its alarm or its next event. A sleeping replica costs memory only.
  *
- * <p>A few replicas at a time campaign; the others wait in the order in which their time came, and
- * cost nothing meanwhile. After a start all groups of a node want a leader at once: if all asked at
- * once, there would be more questions than are answered before they are repeated, and each round
- * would take longer than the one before.
+ * <p>Only a few replicas campaign at a time; the others wait in order and cost nothing meanwhile.
+ * After a start all groups of a node need a leader. If all campaigned at once, requests would be
+ * repeated before they are answered, and each round would take longer than the one before.
  */
 public final class AwakeReplicas {
-    /** Replicas that campaign at once; each has two questions to each other member under way. */
+    /**
+     * The most replicas that campaign at once. Each has two requests to each other member under
+     * way.
+     */
     static final int CAMPAIGNS_MAX = 128;
 
     /**
-     * Replicas that are called in one tick; the others come next. Where all are awake, since a node
-     * is heard again, calling thousands of them at once can take longer than a lease on a busy
-     * machine: then no node is heard in time, and all are awake again.
+     * The most replicas that get one tick; the others come first in the next one. All replicas wake
+     * when a node is heard again, and ticking thousands can take longer than a lease on a busy
+     * machine. Then no node would be heard in time, and all would wake again.
      */
     static final int TICKED_MAX = 512;
 
-    /** A replica, as far as time concerns it. */
+    /** A replica, as the schedule sees it. */
     public interface Sleeper {
         /** See {@link ReplicationGroup#onTick}. */
         long onTick(boolean mayCampaign);
 
         boolean campaigns();
 
-        /** Always the same one. */
+        /** Returns the replica's place in the queue, which is always the same object. */
         WakeQueue.Link link();
     }
 
-    /** In the order in which they are called. */
+    /** The awake replicas, in the order of their next ticks. */
     private final WakeQueue awake = new WakeQueue();
 
-    /** Those that campaigned when they were called last. */
+    /** The replicas that were campaigning at their last tick. */
     private final SequencedSet<Sleeper> campaigning = new LinkedHashSet<>();
 
-    /** Those that will campaign as soon as they may, in the order in which they wanted to. */
+    /** The replicas that wait for their turn to campaign, oldest first. */
     private final SequencedSet<Sleeper> candidates = new LinkedHashSet<>();
 
-    /** Those that sleep, by the time at which they want to be woken. */
+    /** The sleeping replicas, by the time of their alarms. */
     private final NavigableMap<Long, List<Sleeper>> alarms = new TreeMap<>();
 
-    /** One is here no more since the last tick. */
+    /** Whether a replica was removed since the last tick. */
     private boolean removed;
 
-    /** Something happened to the replica. */
+    /** Wakes a replica. */
     void add(Sleeper replica) {
         awake.add(replica);
     }
@@ -65,7 +67,7 @@ public final class AwakeReplicas {
         replicas.forEach(awake::add);
     }
 
-    /** The replica is here no more. */
+    /** Removes a dropped replica from the schedule. */
     public void remove(Sleeper replica) {
         awake.remove(replica);
         candidates.remove(replica);
@@ -75,8 +77,10 @@ public final class AwakeReplicas {
     }
 
     /**
-     * @param mayCampaign whether any may
-     * @return whether anything has happened to any since the last tick, or happens now
+     * Ticks the replicas that are due.
+     *
+     * @param mayCampaign whether the shard lets its replicas campaign
+     * @return whether any replica was ticked or removed, so that a log may have changed
      */
     public boolean onTick(long nowNanos, boolean mayCampaign) {
         wakeUntil(nowNanos);
@@ -96,7 +100,7 @@ public final class AwakeReplicas {
         return true;
     }
 
-    /** Calls one replica between two ticks, for a campaign that is not to wait. */
+    /** Ticks one replica at once, for a campaign that must not wait. */
     public void tickNow(Sleeper replica, long nowNanos) {
         campaigning.removeIf(other -> !other.campaigns());
         tick(replica, isATurn(true), nowNanos);
@@ -139,7 +143,10 @@ public final class AwakeReplicas {
         }
     }
 
-    /** An earlier one stays: to be woken in vain costs less than to look for it. */
+    /**
+     * Sets an alarm. An earlier alarm stays: a needless tick costs less than the search for its
+     * entry.
+     */
     private void setAlarm(Sleeper replica, long atNanos) {
         WakeQueue.Link link = replica.link();
         if (!link.hasAlarm || link.alarmNanos > atNanos) {
@@ -149,7 +156,7 @@ public final class AwakeReplicas {
         }
     }
 
-    /** For how long nothing is to be done, unless something happens; zero is nothing new. */
+    /** Returns the time until the next tick is needed, or zero if a replica is awake. */
     public long idleNanos(long nowNanos) {
         if (!awake.isEmpty()) {
             return 0;

@@ -16,19 +16,19 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which nodes have a full disk, as one shard knows it. A full node tells the others every second.
+ * Tracks which nodes have a full disk. A full node tells the others every second.
  *
- * <p>A leader takes writes only where it and a quorum have room: a write that no quorum stores
- * would cost it its leadership, and the group its reads. A full leader hands its group over where
- * the others are a quorum with room. The system group is exempt, so that tables can be deleted.
+ * <p>A leader takes writes only while it and a quorum have room: a write that no quorum stores
+ * would cost it its leadership, and the group its reads. A full leader hands its group over if the
+ * others are a quorum with room. The system group is exempt, so that tables can be deleted.
  */
 public final class FullDisks {
     static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** For so long a node counts as full after it has said so. */
+    /** A node counts as full for this long after its last message. */
     static final long BELIEVED_NANOS = 3 * TELL_EVERY_NANOS;
 
-    /** Replicas grow alike, so a leader first waits whether the others become full as well. */
+    /** Replicas grow alike, so a leader first waits to see whether the others fill up too. */
     static final long HAND_OVER_AFTER_NANOS = 2 * TELL_EVERY_NANOS;
 
     private final ShardPort port;
@@ -36,7 +36,7 @@ public final class FullDisks {
     private final Leases leases;
     private final PeerWatch peers;
 
-    /** When each full node last said so. Its order decides nothing. */
+    /** The time of each full node's last message. The order of this map has no effect. */
     private final Map<NodeId, Long> toldAtNanos = new HashMap<>();
 
     private boolean wasFull;
@@ -96,17 +96,20 @@ public final class FullDisks {
         return port.featureLevel() >= FeatureLevel.FULL_DISKS;
     }
 
-    /** Whether the leader of this group is to refuse what needs room. */
+    /** Returns whether the group's leader must refuse writes that need room. */
     public boolean lacksRoom(ReplicationGroup group, long now) {
         return (port.diskIsFull() || lacksQuorum(group, now)) && !group.id().equals(GroupId.SYSTEM);
     }
 
-    /** Whether the full disk of another member leaves this group without a quorum that has room. */
+    /**
+     * Returns whether the full disk of another member leaves this group without a quorum that has
+     * room.
+     */
     public boolean lacksQuorum(ReplicationGroup group, long now) {
         return !toldAtNanos.isEmpty() && hasFullMember(group) && !hasQuorumWithRoom(group, now);
     }
 
-    /** Whether this node is full, and the group could take writes under another leader. */
+    /** Returns whether this node is full, and the group could take writes under another leader. */
     public boolean isBetterLedElsewhere(ReplicationGroup group, long now) {
         return port.diskIsFull()
                 && areTold()

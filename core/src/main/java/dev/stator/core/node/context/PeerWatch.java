@@ -10,8 +10,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * Notices that another node falls silent, begins a new run, or comes back: its groups need a
- * leader, or it needs what it has missed.
+ * Notices when another node falls silent, restarts or comes back. Its groups then need a leader, or
+ * it needs the messages that it has missed.
  */
 public final class PeerWatch {
     private final Leases leases;
@@ -21,12 +21,12 @@ public final class PeerWatch {
     private final SequencedMap<NodeId, Long> heard = new TreeMap<>();
     private final SequencedMap<NodeId, Long> exchanging = new TreeMap<>();
 
-    /** What has become of the nodes since the last look. */
+    /** The most important change among the nodes since the last look. */
     public enum News {
         NONE,
-        /** Messages to one may have been lost. */
+        /** A node is back, and messages to it may have been lost. */
         BACK,
-        /** One is heard no more, or is in another run: it may know nothing. */
+        /** A node is silent or has restarted, so it may have forgotten what it was told. */
         ANOTHER_RUN
     }
 
@@ -37,7 +37,7 @@ public final class PeerWatch {
         this.storageNodes = nodes;
     }
 
-    /** The cluster has these nodes from now on. */
+    /** Takes the cluster's new list of nodes. */
     public void become(List<ClusterNode> present) {
         nodes = present.stream().map(ClusterNode::node).toList();
         memDsNodes = with(NodeRole.MEMDS, present);
@@ -59,7 +59,7 @@ public final class PeerWatch {
         return memDsNodes;
     }
 
-    /** One of them leads the system group, and with it the control plane. */
+    /** Returns the storage nodes. One of them leads the system group and runs auto-admin. */
     public List<NodeId> storageNodes() {
         return storageNodes;
     }

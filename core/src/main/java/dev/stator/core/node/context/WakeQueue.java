@@ -4,8 +4,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas in the order in which they were woken, each once. Each replica carries its own link:
- * every message wakes one, and with thousands of them a hash table misses the processor's cache.
+ * A queue of replicas in the order in which they were woken, each at most once. Each replica
+ * carries its own link, because every message wakes one, and a hash table of thousands would miss
+ * the processor's cache.
  */
 public final class WakeQueue {
     /** The place of one replica, in one queue. */
@@ -15,7 +16,7 @@ public final class WakeQueue {
         private @Nullable Link before;
         private @Nullable Link after;
 
-        /** When the replica wants to be woken; any other alarm of it is void. */
+        /** The time of the replica's alarm. Any other alarm for it is ignored. */
         long alarmNanos;
 
         boolean hasAlarm;
@@ -37,7 +38,7 @@ public final class WakeQueue {
         return size == 0;
     }
 
-    /** At the end, unless it is there. */
+    /** Appends a replica, unless it is queued already. */
     void add(AwakeReplicas.Sleeper replica) {
         Link link = replica.link();
         if (link.isQueued) {

@@ -13,7 +13,7 @@ import dev.stator.replication.LogEntry;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Answers of a node for groups that have no replica here, or none any more. */
+/** Answers calls for groups that have no usable replica on this node. */
 public final class AbsentReplicas {
     private final ShardPort port;
 
@@ -22,11 +22,11 @@ public final class AbsentReplicas {
     }
 
     /**
-     * A replica is about to go, and its changes are read from here. Those that take its place begin
-     * with a snapshot: only former members can say that nothing happened before it.
+     * Takes over the stream reads of a replica that is about to be dropped. Its successors begin
+     * with a snapshot, so only former members can tell that no change is missing before it.
      *
-     * @param groupStays whether others take its place
-     * @return whether the change log was given anything that may not be durable
+     * @param groupStays whether other replicas take its place
+     * @return whether the change log was given anything that may not be durable yet
      */
     boolean takeOver(HostedReplica replica, boolean groupStays) {
         Optional<LogEntry> end = groupStays ? replica.partition().endOfChanges() : Optional.empty();
@@ -35,8 +35,8 @@ public final class AbsentReplicas {
     }
 
     /**
-     * The change log outlasts a replica, so that a stream can be read when its table is gone, or
-     * the partition has other members.
+     * Answers a call. The change log outlasts a replica, so a stream stays readable after its table
+     * is deleted or its partition has moved.
      */
     public void handle(PartitionCall call, Consumer<PartitionResponse> answer) {
         switch (call.request()) {
@@ -59,7 +59,10 @@ public final class AbsentReplicas {
                 complete -> answer.accept(page.page(0, missing(read, complete))));
     }
 
-    /** What was never written to has no entries, and lacks none. */
+    /**
+     * Returns the LSN below which entries may be missing, or zero. A group that was never written
+     * to lacks none.
+     */
     private static long missing(ReadChanges read, long completeLsn) {
         boolean lacks = completeLsn != ShardPort.NOT_IN_LOG && completeLsn > read.afterLsn();
         return lacks ? completeLsn : 0;

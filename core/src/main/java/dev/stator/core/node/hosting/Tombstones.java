@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * What a shard knows of replicas that it has dropped, so that no late request brings back a member
- * that has forgotten its promises.
+ * Remembers the replicas that a shard has dropped, so that no late request revives a member that
+ * has forgotten its promises.
  *
  * <pre>
  * dropped ──► LEAVING ──the WAL has the tombstone──► the store deletes the items: BURIED
@@ -30,12 +30,12 @@ import java.util.function.Predicate;
  * BURIED ──auto-admin says that its group has ended, and the store is flushed──► FORGOTTEN
  * </pre>
  *
- * Ranges of ended groups refuse what the tombstones in them refused. The WAL has the ranges before
- * it forgets a tombstone. Only groups that live separate ranges, so their number does not grow with
- * that of the tables that there were.
+ * A range of ended groups refuses the same requests as the tombstones that it replaces. The WAL has
+ * the range before it forgets a tombstone. Only live groups separate ranges, so their number does
+ * not grow with the number of deleted tables.
  */
 public final class Tombstones {
-    /** From one flush of the store for the sake of tombstones to the next. */
+    /** The least time between two flushes of the store that only serve to forget tombstones. */
     static final long FLUSH_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ShardContext shard;
@@ -43,10 +43,10 @@ public final class Tombstones {
     private final KeyOwnership ownership;
     private final Predicate<GroupId> isPresent;
 
-    /** Also of a replica that joins, until it has its first log. */
+    /** The tombstones by group. A joining replica has one too, until it has its first log. */
     private final NavigableMap<GroupId, Dropped> dropped = new TreeMap<>();
 
-    /** Groups whose replica was dropped, and may still be in the store. Never iterated. */
+    /** The groups whose dropped replica may still be in the store. It is never iterated. */
     private final Set<GroupId> leaving = new HashSet<>();
 
     private GroupRanges ended = GroupRanges.NONE;
@@ -63,7 +63,7 @@ public final class Tombstones {
         this.flushAtNanos = shard.nowNanos();
     }
 
-    /** What the WAL has. */
+    /** Takes the tombstones and the ended groups that the WAL has. */
     void start(Map<GroupId, Dropped> logged, GroupRanges loggedEnded) {
         dropped.putAll(logged);
         ended = loggedEnded;
@@ -77,12 +77,15 @@ public final class Tombstones {
         return Optional.ofNullable(dropped.get(group));
     }
 
-    /** Whether a replica may begin as one of the first members of its group. */
+    /** Returns whether a replica may begin as one of the first members of its group. */
     boolean mayBegin(GroupId group) {
         return !dropped.containsKey(group) && !ended.contains(group);
     }
 
-    /** Not where the group is no more, nor while a former replica is in the store. */
+    /**
+     * Returns whether a replica may join: the group still exists, and no former replica is in the
+     * store.
+     */
     boolean mayJoin(GroupId group) {
         return !ended.contains(group)
                 && !leaving.contains(group)
@@ -90,8 +93,8 @@ public final class Tombstones {
     }
 
     /**
-     * What the former replica has left to one that joins. Where there was none, a tombstone is
-     * written, so that a start finds what is in the store before the log says so.
+     * Returns what a former replica has left to a joining one. If there was none it writes a
+     * tombstone, so that a restart finds the rows that the store gets before the replica has a log.
      */
     ReplicaRecord.Left leftTo(ReplicaDescriptor joining) {
         GroupId group = joining.group();
@@ -104,12 +107,15 @@ public final class Tombstones {
         return find(group).flatMap(Dropped::left).orElseThrow();
     }
 
-    /** The replica that joins has its first log. */
+    /** Forgets the tombstone of a joining replica that has its first log. */
     void joined(GroupId group) {
         dropped.remove(group);
     }
 
-    /** The items go once the tombstone is durable: a log cannot be replayed without them. */
+    /**
+     * Writes a tombstone, and deletes the items once it is durable. Until then a restart needs them
+     * to replay the log.
+     */
     void bury(HostedReplica replica, Optional<ReplicaRecord.Left> left) {
         Invariants.check(
                 replica.stopped(), "only a stopped replica gets a tombstone", replica.id(), left);
@@ -128,7 +134,10 @@ public final class Tombstones {
         tickets.append(group, tombstone, whenDurable, shard.nowNanos());
     }
 
-    /** Writes again what the WAL has under an identifier; false where nothing here has it. */
+    /**
+     * Writes the group's tombstone, or the ranges of ended groups, to the WAL again. Returns false
+     * if the id names neither.
+     */
     public boolean checkpoint(GroupId group) {
         Optional<? extends ReplicaRecord> record =
                 ReplicaRecord.Ended.isKey(group)
@@ -138,7 +147,10 @@ public final class Tombstones {
         return record.isPresent();
     }
 
-    /** Auto-admin says so. Ranges in which this shard has dropped nothing are of no use here. */
+    /**
+     * Takes the ended groups from auto-admin. It ignores ranges in which this shard has dropped
+     * nothing.
+     */
     public void onEnded(GroupRanges told) {
         ended =
                 ended.with(
@@ -152,12 +164,12 @@ public final class Tombstones {
         List<GroupId> gone = dropped.keySet().stream().filter(this::isGone).toList();
         if (!gone.isEmpty()) {
             flushAtNanos = shard.nowNanos() + FLUSH_EVERY_NANOS;
-            // Until then a crash may bring items back, and only a tombstone says whose they are.
+            // Before the flush a crash may restore items, and only a tombstone names their owner.
             shard.port().flushStore(() -> forget(gone));
         }
     }
 
-    /** For good, and the store was told to delete all of it. */
+    /** Returns whether the group has ended, and the store was told to delete all of it. */
     private boolean isGone(GroupId group) {
         return ended.contains(group) && !leaving.contains(group) && !isPresent.test(group);
     }

@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * Whether a shard is to lead, and how it gives up its leaderships.
+ * Decides whether a shard may lead, and gives up its leaderships.
  *
- * <p>A shard is unfit while its node may not lead, and once its store or WAL has been behind for
- * long. It then resigns everywhere. One that is unfit or about to stop campaigns nowhere, and
- * passes on what is handed to it.
+ * <p>A shard is unfit while its node may not lead, or once its store or WAL has been behind for
+ * long. It then resigns in every group. A shard that is unfit or stopping starts no campaign, and
+ * passes on a leadership that is handed to it.
  *
- * <p>Before a stop each leader takes no more writes, resigns when those under way are committed,
- * and its replica then follows another one. So no outcome stays unknown, and whoever asks here in
- * between is told where to go.
+ * <p>Before a stop each leader takes no more writes, resigns once those under way are committed,
+ * and then follows the new leader. So no write has an unknown outcome, and a router that calls
+ * meanwhile is redirected.
  */
 public final class HandOver {
-    /** Groups that are handed over at a time: more would wait for each other without a leader. */
+    /** The most groups handed over at a time. More would wait for each other without a leader. */
     static final int GROUPS_MAX = 16;
 
     private final ShardContext shard;
@@ -36,14 +36,14 @@ public final class HandOver {
     private final Deque<HostedReplica> waiting = new ArrayDeque<>();
     private final List<HostedReplica> underWay = new ArrayList<>();
 
-    /** Leaders that do not serve yet. */
+    /** The new leaders that do not serve yet. */
     private final SequencedSet<HostedReplica> beginning = new LinkedHashSet<>();
 
     private boolean isStopping;
     private long progressNanos;
 
     /**
-     * @param replicas of the shard, as they come and go
+     * @param replicas a live view of the shard's replicas
      */
     public HandOver(ShardContext shard, Collection<HostedReplica> replicas) {
         this.shard = shard;
@@ -90,7 +90,10 @@ public final class HandOver {
         return fullDisks.isBetterLedElsewhere(replica.group(), shard.nowNanos());
     }
 
-    /** Where a quorum is full no successor could begin, and this leader still serves reads. */
+    /**
+     * Returns whether a quorum is full. No successor could begin then, and this leader still serves
+     * reads.
+     */
     private boolean waitsForRoom() {
         return shard.port().mayLead()
                 && shard.port().diskIsFull()
@@ -104,12 +107,16 @@ public final class HandOver {
         if (!leads) {
             beginning.remove(replica);
             shard.port().serves(replica.id(), false);
-        } else if (!replica.partition().serves()) { // Else only its members have changed.
+        } else if (!replica.partition()
+                .serves()) { // A leader that serves has only changed members.
             beginning.add(replica);
         }
     }
 
-    /** The replica's store has applied more, which is what a new leader waits for last. */
+    /**
+     * Reports a new leader as serving once its store has caught up, which is the last thing that it
+     * waits for.
+     */
     public void onApplied(HostedReplica replica) {
         if (!beginning.isEmpty() && beginning.contains(replica) && replica.partition().serves()) {
             beginning.remove(replica);
@@ -118,10 +125,10 @@ public final class HandOver {
     }
 
     /**
-     * Takes the shard's turn where it is named as the first successor. A damaged replica passes it
-     * on, unless only the leader that has resigned would be left.
+     * Accepts or passes on a leadership for which this node is the first successor. A damaged
+     * replica passes it on, unless only the resigned leader would be left.
      *
-     * @return whether the replica is to campaign now
+     * @return whether the replica should campaign at once
      */
     public boolean succeeds(HostedReplica replica, GroupMessage.HandedOver handedOver) {
         boolean passesOn = replica.storage().isDamaged() && handedOver.successors().size() > 2;
@@ -140,9 +147,9 @@ public final class HandOver {
     }
 
     /**
-     * Goes on with the hand-over before a stop; to be called until it is done.
+     * Advances the hand-over before a stop. Call it until it returns true.
      *
-     * @return whether others lead all groups, or have taken none for a lease
+     * @return whether other nodes lead all groups, or have taken none for the time of a lease
      */
     public boolean advance() {
         long nowNanos = shard.nowNanos();

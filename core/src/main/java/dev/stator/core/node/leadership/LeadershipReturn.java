@@ -8,15 +8,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Brings leaderships back to the first members of their groups, where placement wants them: after
- * nodes were restarted one after the other, one of them would lead everything. Owned by the thread
- * that owns the groups.
+ * Returns leaderships to the first members of their groups, where placement wants them. Otherwise
+ * one node would lead everything after a rolling restart. Only the shard's thread uses this class.
  */
 public final class LeadershipReturn {
-    /** A group has no leader for a moment, so few of them at a time. */
+    /** The most hand-overs per call. Each leaves its group without a leader for a moment. */
     static final int RETURNS_MAX = 4;
 
-    /** After which it is tried again, where the first member did not want to lead. */
+    /** The pause before another attempt, if the first member declined to lead. */
     static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Map<GroupId, Long> returned = new HashMap<>();
@@ -25,7 +24,7 @@ public final class LeadershipReturn {
     public interface Led {
         GroupId id();
 
-        /** Whether the first member could lead as well. */
+        /** Returns whether the first member could lead as well. */
         boolean leadsForFirst(long nowNanos);
 
         void handOver(long nowNanos);
@@ -50,7 +49,7 @@ public final class LeadershipReturn {
         };
     }
 
-    /** Looks at some of the groups; to be called every second with others. */
+    /** Hands over some of the given groups. It is called every second with another slice. */
     public void look(List<? extends Led> some, long nowNanos) {
         returned.values().removeIf(atNanos -> nowNanos - atNanos >= AGAIN_NANOS);
         int left = RETURNS_MAX;

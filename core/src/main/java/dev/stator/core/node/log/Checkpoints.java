@@ -4,24 +4,24 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * The checkpoints that the WAL has asked a shard's replicas for, so that it can let its oldest
- * segment go, and when they are written.
+ * Schedules the checkpoints that the WAL needs from a shard's replicas before it can delete its
+ * oldest segment.
  *
- * <p>A checkpoint holds the replica's whole log, which is longest right before stores are flushed
- * and shortest after: 4 MiB and 0.3 MiB for a busy group, which hold up all other records for 40 to
- * 80 ms and for less than one. So a long log waits until it was cut. What is written is bounded in
- * time, as logs that no flush cuts, since a member lags, stay long.
+ * <p>A checkpoint holds a replica's whole log. That log is longest just before the stores are
+ * flushed and shortest just after: 4 MiB and 0.3 MiB for a busy group, which delay all other
+ * records by 40 to 80 ms and by less than 1 ms. So a long log waits until it has been cut. The
+ * bytes per tick are bounded too, because the log of a group with a lagging member stays long.
  */
 public final class Checkpoints {
-    /** What is written in a tick; where it was more, the ticks that follow make up for it. */
+    /** The bytes written per tick. The following ticks make up for an excess. */
     static final long BYTES_A_TICK = 512 << 10;
 
-    /** As a rule longer than from one flush to the next. */
+    /** The longest wait for a cut. It usually exceeds the time between two flushes. */
     static final long POSTPONED_NANOS_MAX = 35_000_000_000L;
 
     /**
-     * The first one may have begun long before it was asked for, and other members flush a little
-     * later; what the second one has not cut stays.
+     * The flushes that a checkpoint waits for. The first may have begun long before the request,
+     * and other members flush a little later. A log that the second has not cut stays long.
      */
     private static final int FLUSHES_AWAITED = 2;
 
@@ -32,13 +32,13 @@ public final class Checkpoints {
     private long bytesLeft;
     private long flushes;
 
-    /** A replica. */
+    /** A replica, as its checkpoints see it. */
     public interface Subject {
         boolean stopped();
 
         long logSizeBytes();
 
-        /** Writes a checkpoint; false where the log is too long for one. */
+        /** Writes a checkpoint. Returns false if the log is too long for one. */
         boolean checkpoint();
     }
 
@@ -54,26 +54,26 @@ public final class Checkpoints {
     }
 
     /**
-     * @param retainedBytes that a log may have, see {@link dev.stator.replication.Limits}
+     * @param retainedBytes the size that a log may have; see {@link dev.stator.replication.Limits}
      */
     public Checkpoints(long retainedBytes) {
         this.shortBytes = retainedBytes / SHORT_PART;
     }
 
     /**
-     * The WAL wants a replica's checkpoint, which is written in one of the next ticks. It asks
-     * again while it lacks it.
+     * Schedules a replica's checkpoint for one of the next ticks. The WAL repeats its request until
+     * it has the checkpoint.
      */
     public void want(Subject replica, long nowNanos) {
         wanted.computeIfAbsent(replica, _ -> new Wanted(nowNanos, flushes));
     }
 
-    /** Whether none is wanted. */
+    /** Returns whether no checkpoint is pending. */
     public boolean isEmpty() {
         return wanted.isEmpty();
     }
 
-    /** The node's store was flushed. */
+    /** Counts a flush of the node's store. */
     public void onFlushed() {
         flushes++;
     }
@@ -101,7 +101,7 @@ public final class Checkpoints {
                 || nowNanos - checkpoint.sinceNanos >= POSTPONED_NANOS_MAX;
     }
 
-    /** A replica is here no more. */
+    /** Cancels the checkpoint of a dropped replica. */
     public void forget(Subject replica) {
         wanted.remove(replica);
     }

@@ -11,17 +11,19 @@ import dev.stator.replication.LogEntry;
 import java.util.List;
 
 /**
- * Whether a shard takes more entries, of its own leaders or of others. It takes none while too much
- * waits for the WAL, and few while the store is far behind. A writer is then told that nothing was
- * done. A leader gets no answer, as if its message was lost, and so its window closes.
+ * Decides whether a shard takes more entries, from its own leaders or from others. It takes none
+ * while too much waits for the WAL, and few while the store is far behind. A refused writer is told
+ * that nothing was done. A refused leader gets no answer, as if its message were lost, and so its
+ * window closes.
  */
 public final class Intake {
-    /** What a record takes in memory besides its entries. */
+    /** The memory that a record needs besides its entries. */
     private static final int RECORD_BYTES = 128;
 
     /**
-     * What followers take once the disk is exhausted: the entries that leaders proposed before they
-     * heard of it. More would use up the reserve that the deletion of a table needs.
+     * The bytes that followers still take once the disk is exhausted. They cover the entries that
+     * leaders proposed before they learned of it. More would use up the reserve that deleting a
+     * table needs.
      */
     static final long EXHAUSTED_BYTES_MAX = 4L << 20;
 
@@ -31,7 +33,7 @@ public final class Intake {
     private long unsyncedBytes;
     private long takenWhileExhaustedBytes;
 
-    /** The WAL has reached its bound, and has not been below half of it since. */
+    /** Whether the WAL has reached its bound, and has not been below half of it since. */
     private boolean wasFull;
 
     private long fullSinceNanos;
@@ -43,9 +45,9 @@ public final class Intake {
     }
 
     /**
-     * A record is given to the WAL.
+     * Counts a record that is given to the WAL.
      *
-     * @return the bytes that it counts with until it is {@link #synced}
+     * @return the bytes to pass to {@link #synced} once the record is durable
      */
     long appended(ReplicaRecord record, long nowNanos) {
         long bytes = RECORD_BYTES + LogEntry.sizeBytes(entriesOf(record));
@@ -78,12 +80,12 @@ public final class Intake {
         return unsyncedBytes < limits.unsyncedBytes();
     }
 
-    /** For what can wait, such as checkpoints. */
+    /** Returns whether the WAL has room for records that can wait, such as checkpoints. */
     public boolean walHasRoomToSpare() {
         return unsyncedBytes < limits.unsyncedBytes() / 2;
     }
 
-    /** For how long the WAL has been at its bound, or near it. */
+    /** Returns how long the WAL has been at or near its bound. */
     public long walFullNanos(long nowNanos) {
         return wasFull ? nowNanos - fullSinceNanos : 0;
     }
@@ -93,10 +95,11 @@ public final class Intake {
     }
 
     /**
-     * Whether a follower takes the entries of a message. With a store that is behind it takes some,
-     * while the shard's logs are within their budget: a new leader may need them to begin.
+     * Returns whether a follower takes the entries of a message. While the store is behind, it
+     * takes a few as long as the shard's logs are within their budget: a new leader may need them
+     * to begin.
      *
-     * @param logBytes of the follower's log
+     * @param logBytes the size of the follower's log
      */
     public boolean takes(GroupId group, GroupMessage.Accept accept, long logBytes) {
         return hasMemoryFor(accept, logBytes)

@@ -8,44 +8,46 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One bound for the logs that a shard's replicas keep in memory. While a member is away, each log
- * grows up to a bound of its own, and thousands of those are more than a node has. So the longest
- * are cut, and the member gets snapshots of their groups.
+ * Bounds the total size of the logs that a shard's replicas keep in memory. While a member is down
+ * each log grows to its own bound, and thousands of such logs exceed a node's memory. So the
+ * longest logs are cut, and the member gets snapshots of their groups.
  *
- * <p>Only a leader cuts; its followers do so once they hear of it.
+ * <p>Only a leader cuts. Its followers do so when they learn of the cut.
  *
- * <p>Some logs cannot be cut: where the leader has the only store, and while a member gets a
- * snapshot. Once such logs have half of the bound together, their writers are slowed down: all
- * together add a part of what is left, so the bound is never reached.
+ * <p>A log cannot be cut while its leader has the only store, or while a member gets a snapshot.
+ * Once such logs together reach half of the bound, their writers are slowed down: they may add only
+ * a fraction of the remaining room, so the bound is never reached.
  */
 public final class LogBudget {
     static final long LOOK_EVERY_NANOS = 200_000_000L;
 
-    /** In which time logs would reach the bound if they went on growing as fast as they may. */
+    /**
+     * The time in which the logs would reach the bound if they kept their allowed rate of growth.
+     */
     private static final long FULL_AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** What is not used for so long is lost. */
+    /** An unused allowance expires after this time. */
     private static final long SAVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final long bytesMax;
 
-    /** Of logs that cannot be cut; not below what a single one may have. */
+    /** The bound on the logs that cannot be cut. It is at least what a single log may have. */
     private final long keptBytesMax;
 
     private long nextLookNanos;
     private boolean hasRoom = true;
 
-    /** A log may have changed since the last look: an idle node looks at none, however many. */
+    /** Whether a log may have changed since the last measurement. An idle shard measures none. */
     private boolean unseen = true;
 
     private long bytes;
     private long keptBytes;
     private long lookedAtNanos;
 
-    /** What logs that cannot be cut may grow by; below zero after a large entry. */
+    /** The bytes by which the logs that cannot be cut may grow. A large entry makes it negative. */
     private double allowedBytes;
 
-    /** A replica. */
+    /** A replica, as the budget sees it. */
     public interface Holder {
         boolean leads();
 
@@ -54,9 +56,9 @@ public final class LogBudget {
         KeptLog keptLog();
 
         /**
-         * Cuts all of the log that may go.
+         * Cuts as much of the log as may be cut.
          *
-         * @return how many bytes went
+         * @return the bytes that were freed
          */
         long leaveBehind(long nowNanos);
     }
@@ -68,17 +70,20 @@ public final class LogBudget {
         this.lookedAtNanos = nowNanos;
     }
 
-    /** What all logs held at the last look. */
+    /** Returns the size of all logs at the last measurement. */
     public long bytes() {
         return bytes;
     }
 
-    /** Whether there is room for what gathers while a snapshot is sent. */
+    /** Returns whether there is room for the entries that accumulate while a snapshot is sent. */
     public boolean hasRoom() {
         return hasRoom;
     }
 
-    /** Whether a replica may add an entry to its log now; to be called once for each. */
+    /**
+     * Returns whether a replica may add an entry to its log, and charges it. Call it once per
+     * entry.
+     */
     public boolean takes(Holder replica, int entryBytes) {
         if (!isTight() || replica.keptLog().bytes() == 0) {
             return true;
@@ -103,7 +108,9 @@ public final class LogBudget {
     }
 
     /**
-     * @param changed whether any log may be another than at the last tick
+     * Measures the logs if that is due, and cuts the longest ones.
+     *
+     * @param changed whether any log may have changed since the last tick
      */
     public void onTick(Collection<? extends Holder> replicas, boolean changed, long nowNanos) {
         unseen |= changed;
@@ -125,7 +132,7 @@ public final class LogBudget {
             cutLongest(replicas, bytes - bytesMax, nowNanos);
         }
         hasRoom = catchUpBytes == 0 || catchUpBytes < bytesMax;
-        unseen = bytes > bytesMax || isTight(); // What could not be cut now may be later.
+        unseen = bytes > bytesMax || isTight(); // A later cut may succeed.
     }
 
     private static void cutLongest(

@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/** The records of a shard on their way to the WAL, and what follows when each is durable. */
+/** Tracks a shard's records on their way to the WAL, and runs what waits for each to be durable. */
 public final class LogTickets {
     private final ShardPort port;
     private final Intake intake;
@@ -28,7 +28,9 @@ public final class LogTickets {
     }
 
     /**
-     * @param replica that the record belongs to; null for a tombstone
+     * One record that is not durable yet.
+     *
+     * @param replica the record's replica, or null for a tombstone
      */
     private record Ticket(
             @Nullable Writer replica,
@@ -46,7 +48,7 @@ public final class LogTickets {
         port.appendLog(replica.id(), record);
     }
 
-    /** A record that no replica waits for. */
+    /** Appends a record that no replica waits for. */
     public void append(
             GroupId group, ReplicaRecord record, @Nullable Runnable then, long nowNanos) {
         tickets.add(new Ticket(null, then, null, intake.appended(record, nowNanos)));

@@ -4,13 +4,15 @@ import dev.stator.core.store.StoreWrite;
 import java.util.List;
 
 /**
- * A file of the store that is written beside it, by another thread, and then becomes a part of it
- * as it is. One call is under way at a time, but for {@link #discard}.
+ * A file that another thread writes beside the store, and that the store then ingests unchanged.
+ * Only one call may be under way at a time, except for {@link #discard}.
  */
 public interface IncomingFile {
 
     /**
-     * @param rows one or more puts in key order, above all that the file has
+     * Appends rows.
+     *
+     * @param rows one or more puts in key order, above all keys in the file
      */
     void append(List<StoreWrite> rows, Runnable then);
 
@@ -18,8 +20,8 @@ public interface IncomingFile {
     void finish(Runnable then);
 
     /**
-     * Adds the finished file to the store, behind the batches given so far and before later ones.
-     * It is durable at once: a crash may keep it, and lose batches that came before.
+     * Adds the finished file to the store, after the batches given so far and before later ones.
+     * The file is durable at once, so a crash may keep it and lose earlier batches.
      */
     void ingest();
 

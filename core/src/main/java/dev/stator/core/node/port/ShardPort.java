@@ -17,8 +17,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the effects of a {@code StorageShard} go: network, WAL, store. Calls are made by the
- * shard's owner thread; every completion comes back on it, never from within the call.
+ * Takes the effects of a shard: messages, records for the WAL, and batches for the store. The
+ * shard's thread makes all calls. Every completion runs on that thread too, never from within the
+ * call.
  */
 public interface ShardPort {
 
@@ -43,23 +44,27 @@ public interface ShardPort {
         applyToStore(batch);
     }
 
-    /** The keys that the store is known to be unable to read, until a range delete covers them. */
+    /** Returns the keys that the store cannot read. A range delete over them clears the damage. */
     default StoreRanges damage() {
         return StoreRanges.NONE;
     }
 
-    /** Whether the store has met a damaged file, and does not know yet which keys it has lost. */
+    /**
+     * Returns whether the store has met a damaged file, and does not know yet which keys it has
+     * lost.
+     */
     default boolean storeIsBeingSalvaged() {
         return false;
     }
 
     /**
-     * No replica of this shard has any of these keys, after the batches given so far. Said soon
-     * after the start, and of each later state of the damage. What all shards disown is forgotten.
+     * Reports that no replica of this shard has any of these keys, after the batches given so far.
+     * The shard calls it soon after the start and when the damage changes. The store forgets damage
+     * that all shards have disowned.
      */
     default void disownDamage(StoreRanges damage) {}
 
-    /** Reads one value of the store; null where there is none. */
+    /** Reads one value of the store. The completion gets null if there is none. */
     void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged);
 
     /**
@@ -71,9 +76,9 @@ public interface ShardPort {
     void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged);
 
     /**
-     * What is to be scanned.
+     * Describes one scan.
      *
-     * @param forward from the range's start on, else from its end back
+     * @param forward whether it runs from the range's start to its end, or backwards
      */
     record StoreScan(StoreRange range, boolean forward, Collector collector) {}
 
@@ -86,84 +91,88 @@ public interface ShardPort {
     /**
      * Begins a file for the store.
      *
-     * @param failed called in the place of a completion where it cannot be written
+     * @param failed runs instead of a completion if the file cannot be written
      */
     IncomingFile newStoreFile(Runnable failed);
 
-    /** The feature level that is in force, as far as this node knows. */
+    /** Returns the feature level that is in force, as far as this node knows. */
     int featureLevel();
 
     /**
-     * Has the node's change log keep an entry that the store has already, as it has those of {@link
-     * StoreBatch#logged}: one that a crash took from it. To be called at the start, in the order of
-     * the log; what the change log has is not kept again.
+     * Gives the change log an entry that the store has applied already, such as one that a crash
+     * took from the change log. Other entries reach it through {@link StoreBatch#logged}. Entries
+     * must come in the order of the log; one that the change log has is ignored.
      */
     void keepInLog(GroupId group, LogEntry entry);
 
     /**
-     * The change log lacks what came before an LSN: a snapshot has taken its place. Nothing happens
-     * where the log was given entries up to that LSN. Durable with the next {@link #flushStore},
-     * which has to come before the replica's own log forgets that there was a gap.
+     * Records that the change log lacks a group's entries up to an LSN, because a snapshot has
+     * replaced them. Does nothing if it was given entries up to that LSN. The record is durable
+     * with the next {@link #flushStore}, which must come before the replica's own log forgets the
+     * gap.
      */
     void logBegins(GroupId group, long lsn);
 
     /**
-     * Reads from the node's change log, also of a group that has no replica here any more. The
-     * collector is used by one other thread until the completion is called.
+     * Reads from the node's change log, also for a group without a replica here. One other thread
+     * uses the collector until the completion runs.
      *
-     * @param afterLsn excluded
-     * @param toLsn included
-     * @param then is given the LSN from which on nothing is missing of what was read: where it is
-     *     above {@code afterLsn}, entries between the two may be. {@link #NOT_IN_LOG} where the
-     *     change log knows nothing of the group: of a replica that is here it was never given any
+     * @param afterLsn the exclusive lower bound
+     * @param toLsn the inclusive upper bound
+     * @param then gets the LSN from which on the entries are complete; if it is above {@code
+     *     afterLsn}, entries between the two may be missing. It gets {@link #NOT_IN_LOG} if the
+     *     change log does not know the group, which for a hosted replica means that it never had an
+     *     entry
      */
     void readLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then);
 
     /**
-     * Up to when the newest entry of the change log is kept, in milliseconds since 1970; zero where
-     * it has none.
+     * Returns when the newest entry of the change log expires, in milliseconds since 1970, or zero
+     * if there is none.
      */
     default long logKeptUntilMillis() {
         return 0;
     }
 
-    /** For how long a node keeps entries for members that lack them. */
+    /** A node keeps entries for lagging members for this long. */
     Duration BACKLOG_KEPT = Duration.ofHours(1);
 
     /**
-     * Has the change log keep committed entries for members that lack them, in files apart from
-     * those of streams. They may be lost at any time.
+     * Gives the change log committed entries that members lack. They go into files apart from those
+     * of streams, and may be lost at any time.
      *
-     * @param entries in their order; those that do not follow what was kept before are passed over
-     * @return false, and none is kept, where there is no room
+     * @param entries in the order of the log; those at or below the last kept entry are skipped
+     * @return false if there is no room, in which case none is kept
      */
     boolean keepInBacklog(GroupId group, List<LogEntry> entries);
 
-    /** Whether any of them are there. */
+    /** Returns whether the change log has a backlog of the group. */
     boolean hasBacklog(GroupId group);
 
-    /** Reads what is there of them, as {@link #readLog} does. */
+    /** Reads the group's backlog, as {@link #readLog} reads its stream records. */
     void readBacklog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, Runnable then);
 
-    /** In the place of an LSN: the change log knows nothing of the group. */
+    /** Stands for an LSN when the change log does not know the group. */
     long NOT_IN_LOG = Long.MAX_VALUE;
 
     /** Takes entries in the order of their LSNs. */
     @FunctionalInterface
     interface LogCollector {
         /**
-         * @param writtenMillis the wall clock of this node when the change log was given the entry
+         * Takes the next entry.
+         *
+         * @param writtenMillis this node's wall clock when the change log was given the entry
          * @return false to end the reading
          */
         boolean collect(LogEntry entry, long writtenMillis);
 
-        /** The reading ends here: up to this LSN nothing is missing, and above it something is. */
+        /** Reports that the reading ends at a gap: the entries are complete up to this LSN only. */
         default void endsAt(long lsn) {}
     }
 
-    /** Makes all batches given so far durable, and what the change log was given. */
+    /** Makes durable all that the store and the change log were given so far. */
     void flushStore(Runnable then);
 
     /**
@@ -172,56 +181,59 @@ public interface ShardPort {
      */
     void flushLog(Runnable then);
 
-    /** Somebody waits for what the store was given so far. A hint only. */
+    /** Hints that a request waits for the batches that the store was given so far. */
     default void hastenStore(Urgency urgency) {}
 
     /**
-     * How far an index has got with a partition of its table, which is led here; told before the
-     * writers are answered whose changes it lacks.
+     * Reports how far an index has got with a partition that this shard leads. It is called before
+     * the writes that the index lacks are answered.
      *
-     * @param recordedBytes of all change records that there ever were
-     * @param takenBytes of those that the index has taken
+     * @param recordedBytes the size of all change records that the partition ever had
+     * @param takenBytes the size of those that the index has taken
      */
     default void indexProgressed(
             TableId index, GroupId source, long recordedBytes, long takenBytes) {}
 
-    /** A partition that is led here has begun to repair an index, or is done with it. */
+    /** Reports that a partition which this shard leads has begun or finished repairing an index. */
     default void repairsIndex(GroupId source, TableId index, boolean repairs) {}
 
     /**
-     * Waits for a global secondary index to have what was written to its table before the call, for
-     * a short while at most.
+     * Waits a short while at most until a global secondary index has all earlier writes to its
+     * table.
      *
-     * @param table what is read, an index or not
-     * @return false, and {@code then} is never called, where there is nothing to wait for, or
-     *     nothing is known of it
+     * @param table the table or index that is read
+     * @return false if no write is known to be missing, in which case {@code then} never runs
      */
     default boolean awaitIndex(TableId table, Runnable then) {
         return false;
     }
 
     /**
-     * Whether the node's disk has no room for more than what it has taken already: clients' writes
-     * are refused, and reads go on.
+     * Returns whether the node's disk has no room for more than what it has taken already: clients'
+     * writes are refused, and reads go on.
      */
     default boolean diskIsFull() {
         return false;
     }
 
     /**
-     * Whether the disk is so full that the store is not flushed: followers take few more entries.
+     * Returns whether the disk is so full that the store is not flushed: followers take few more
+     * entries.
      */
     default boolean diskIsExhausted() {
         return false;
     }
 
-    /** Whether the store keeps up with what it is given; where not, no writes are taken. */
+    /**
+     * Returns whether the store keeps up with its batches. The shard takes no writes while it does
+     * not.
+     */
     boolean storeKeepsUp();
 
     /**
-     * For how many nanoseconds on end the store has not kept up, or has written nothing of what it
-     * was given. After {@code Timing.stallNanos} this node gives up every leadership: another one
-     * may do better, and groups that are only followed here can be what this store cannot bear.
+     * Returns how long the store has been behind or has written nothing, without interruption.
+     * After {@code Timing.stallNanos} this node gives up every leadership: another node may do
+     * better, and the load may come from groups that this node only follows.
      */
     long storeBehindNanos();
 
@@ -229,34 +241,41 @@ public interface ShardPort {
         return SplitLimits.DEFAULT;
     }
 
-    /** Whether this node may lead groups; where not, others are to do it. */
+    /** Returns whether this node may lead groups. */
     default boolean mayLead() {
         return true;
     }
 
-    /** The wall clock in milliseconds since 1970. */
+    /** Returns the wall clock in milliseconds since 1970. */
     long wallClockMillis();
 
-    /** This node has begun to serve a group as its leader, or leads it no more; to be reported. */
+    /**
+     * Reports that this node has begun to serve a group as its leader, or has lost the leadership.
+     */
     default void serves(GroupId group, boolean serves) {}
 
-    /** This node leads the system group from now on (in the round given), or does so no more. */
+    /**
+     * Reports that this node has gained or lost the leadership of the system group, in a ballot
+     * round.
+     */
     void systemLeadership(boolean leads, long ballotRound);
 
-    /** A client's expression could not be evaluated: a mistake in this program, to be reported. */
+    /** Reports that evaluating a client's request has failed, which is a bug in this program. */
     void evaluationFailed(GroupId group, Throwable cause);
 
-    /** The same of a committed entry that could not be applied; its replica stops. */
+    /**
+     * Reports that a committed entry could not be applied, which is a bug too. Its replica stops.
+     */
     void applyFailed(GroupId group, RuntimeException cause);
 
-    /** A replica has damage, and refuses these keys until they are repaired; to be reported. */
+    /** Reports that a replica has damage, and refuses those keys until they are repaired. */
     default void damageFound(GroupId group, String detail) {}
 
     default void damageRepaired(GroupId group) {}
 
-    /** A value passes its checksum and cannot be decoded; to be reported. */
+    /** Reports a value that passes its checksum but cannot be decoded. */
     default void undecodable(GroupId group, byte[] key, String detail) {}
 
-    /** A replica has stopped because it cannot go on; the others carry the group. */
+    /** Reports that a replica has stopped for good. The other members carry the group. */
     void replicaStopped(GroupId group, String reason);
 }

@@ -4,10 +4,13 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.replication.GroupId;
 import java.util.function.Consumer;
 
-/** The store as it was when the view was opened: positions and items go together. To be closed. */
+/**
+ * The store as it was when the view was opened, with positions that match its items. The caller
+ * must close it.
+ */
 public interface SnapshotView {
 
-    /** How far the group's log was applied. */
+    /** Returns how far the group's log was applied. */
     StorePosition position(GroupId group);
 
     /**

@@ -4,15 +4,14 @@ import dev.stator.model.table.InitialPartitions;
 import java.util.concurrent.TimeUnit;
 
 /**
- * From where on a partition is to be split.
+ * The thresholds above which a partition is split.
  *
- * @param sizeBytes of its items
- * @param writesPerSecond at one replica; three reads count as one write
- * @param windowNanos over which requests are counted; a partition is split for its heat after three
- *     of them
+ * @param sizeBytes the size of its items
+ * @param writesPerSecond the rate at one replica; three reads count as one write
+ * @param windowNanos the time over which requests are counted; a split for heat takes three windows
  */
 public record SplitLimits(long sizeBytes, long writesPerSecond, long windowNanos) {
-    /** What a partition of the service holds and serves (developer guide, partitions). */
+    /** The size and rate of a partition of the service (developer guide, partitions). */
     public static final SplitLimits DEFAULT =
             new SplitLimits(
                     10L << 30, InitialPartitions.WRITE_UNITS_EACH, TimeUnit.SECONDS.toNanos(10));

@@ -22,7 +22,10 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What the WAL says of a shard's replicas, from the first record until they are opened. */
+/**
+ * Collects what the WAL holds about a shard's replicas, from its first record until the replicas
+ * are opened. One thread at a time uses it, before the shard starts.
+ */
 public final class LoggedReplicas {
     private static final long NO_GROUP = -1;
 
@@ -32,8 +35,8 @@ public final class LoggedReplicas {
     private final SequencedMap<GroupId, ReplicaRecord.Dropped> dropped = new TreeMap<>();
 
     /**
-     * Groups with records before the one that introduces them: what those say is in that one as
-     * well, and what stood before them went with an old segment of the log.
+     * The groups that have records but no checkpoint so far. Their earlier records went with a
+     * deleted segment, and a later checkpoint must cover them all.
      */
     private final SequencedSet<GroupId> unintroduced = new LinkedHashSet<>();
 
@@ -43,7 +46,7 @@ public final class LoggedReplicas {
     /** The highest group id whose log was lost with the node's disk, or {@link #NO_GROUP}. */
     private long logsLostUpTo = NO_GROUP;
 
-    /** A replica that the log has. */
+    /** A replica that the WAL has. */
     public record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable) {}
 
     public LoggedReplicas(ShardPort port, Limits limits) {
@@ -107,7 +110,10 @@ public final class LoggedReplicas {
         ends = new ReplayBound.Ends(positions, keptLsns);
     }
 
-    /** To be called once the log was replayed to its end. */
+    /**
+     * Checks that every group with records has a checkpoint or a tombstone. Call it after the last
+     * record.
+     */
     public void checkIntroduced() {
         Invariants.check(
                 unintroduced.isEmpty(), "the log speaks of replicas that it does not introduce");
@@ -122,7 +128,7 @@ public final class LoggedReplicas {
         return replicas.values();
     }
 
-    /** What the log has of replicas that were dropped. */
+    /** Returns the tombstones that the WAL has. */
     public SequencedMap<GroupId, ReplicaRecord.Dropped> dropped() {
         return dropped;
     }
@@ -138,7 +144,11 @@ public final class LoggedReplicas {
         ends = ReplayBound.Ends.UNKNOWN;
     }
 
-    /** Says up to where each group's entries may be missing in the change log. */
+    /**
+     * Tells a change log with unknown losses up to which LSN each group's entries may be missing.
+     * Later entries are in the group's own log, and are given to it again. Call it after the last
+     * record and before the start.
+     */
     public void markLostChanges(Map<Long, StorePosition> positions) {
         replicas.forEach((group, known) -> port.logBegins(group, known.durable.baseLsn()));
         for (GroupId group : dropped.keySet()) {
@@ -150,10 +160,10 @@ public final class LoggedReplicas {
     }
 
     /**
-     * Gives the change log what a crash took from it and not from the store, or says that it lacks
-     * it.
+     * Restores the entries that a crash took from the change log but not from the store, or records
+     * that they are missing.
      *
-     * @return whether there was any such thing
+     * @return whether the change log lacked anything
      */
     public boolean completeChanges(Map<Long, StorePosition> positions) {
         boolean lacked = false;
@@ -181,7 +191,7 @@ public final class LoggedReplicas {
         return lacked;
     }
 
-    /** Whether the store has changes for a stream that the replica's log has lost. */
+    /** Returns whether the store has changes for a stream that the replica's log has lost. */
     private static boolean isAhead(StorePosition position, RecoveredReplica log) {
         if (position.appliedLsn() == 0 || position.isVoid()) {
             return false;
@@ -191,7 +201,7 @@ public final class LoggedReplicas {
             return known.records().ownRows()
                     && !log.reaches(position.appliedLsn(), known.appliedBallot());
         } catch (MalformedEncodingException e) {
-            return false; // The replica finds out, and gets a snapshot.
+            return false; // The replica notices this too, and gets a snapshot.
         }
     }
 }

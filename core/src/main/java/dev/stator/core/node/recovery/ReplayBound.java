@@ -15,11 +15,11 @@ import java.util.Map;
  *
  * <p>The WAL records a cut of a log only with the next checkpoint, so it holds far more than the
  * logs held in memory. Past the bound, the longest logs lose their oldest entries. The bound is
- * twice what the logs of a running shard may have, so these were as a rule cut before the start.
+ * twice the budget of a running shard, so these entries were usually cut before the restart.
  *
- * <p>An entry goes only where the node's store has it on disk, and its change log too if a stream
- * tells of it. Nothing goes in a group with a log replica: there this store may be the only one
- * that has the entry, and the log replica would follow the cut.
+ * <p>An entry is dropped only if the store has it on disk, and the change log too if it has a
+ * stream record. A group with a log replica drops nothing: this store may be the only one with the
+ * entry, and the log replica would follow the cut.
  */
 final class ReplayBound {
     private final long bytesMax;
@@ -31,12 +31,12 @@ final class ReplayBound {
         this.cutAtBytes = bytesMax;
     }
 
-    /** Where the node's files end, by group: its store and its change log. */
+    /** The last LSN of each group in the node's store and in its change log. */
     record Ends(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
         static final Ends UNKNOWN = new Ends(Map.of(), Map.of());
     }
 
-    /** The logs have grown by so much. */
+    /** Counts added bytes, and cuts the longest logs if the bound is passed. */
     void grown(long addedBytes, Collection<LoggedReplicas.Logged> replicas, Ends ends) {
         bytes += addedBytes;
         if (bytes <= cutAtBytes) {
@@ -67,7 +67,10 @@ final class ReplayBound {
                         .anyMatch(member -> member.role() == Member.Role.LOG);
     }
 
-    /** The entry that the store applied last stays: the start compares its ballot. */
+    /**
+     * Cuts one log. The entry that the store applied last stays, because the start compares its
+     * ballot.
+     */
     private static void cut(LoggedReplicas.Logged replica, long keptBytes, Ends ends) {
         GroupId group = replica.descriptor().group();
         RecoveredReplica log = replica.durable();

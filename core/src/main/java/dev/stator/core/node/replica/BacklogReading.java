@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Puts a stretch of a log together from the two series of files that hold it. Used by one thread at
- * a time.
+ * Assembles a stretch of a log from the two series of files that hold it: the backlog and the
+ * stream records. One thread at a time uses it.
  */
 final class BacklogReading {
     private final int maxBytes;
@@ -24,7 +24,10 @@ final class BacklogReading {
         }
     }
 
-    /** Names an entry by LSN and ballot, so that the next one can be sent. No log has its form. */
+    /**
+     * Returns an entry that has only an LSN and a ballot, which a leader needs to send the next
+     * entry. No real entry has this form.
+     */
     static LogEntry placeholder(long lsn, Ballot ballot) {
         return new LogEntry(lsn, ballot, LogEntry.Kind.CONFIGURATION, new byte[0]);
     }
@@ -33,12 +36,15 @@ final class BacklogReading {
         return entry.kind() == LogEntry.Kind.CONFIGURATION && entry.payload().length == 0;
     }
 
-    /** For the files of members. */
+    /** Returns the collector for the backlog's files. */
     ShardPort.LogCollector ofBacklog() {
         return new Series(false);
     }
 
-    /** For those of streams, where all but commands only say how far the files reach. */
+    /**
+     * Returns the collector for the streams' files. There only commands are real entries; the
+     * others mark how far the files reach.
+     */
     ShardPort.LogCollector ofStreams() {
         return new Series(true);
     }
@@ -57,13 +63,15 @@ final class BacklogReading {
             if (!commandsOnly || entry.kind() == LogEntry.Kind.COMMAND) {
                 found.merge(entry.lsn(), entry, (had, _) -> isPlaceholder(had) ? entry : had);
             }
-            bytes += isFirst ? 0 : entry.sizeBytes(); // The first one may only precede.
+            bytes += isFirst ? 0 : entry.sizeBytes(); // The first entry may be a mere predecessor.
             isFirst = false;
             return bytes < maxBytes;
         }
     }
 
-    /** The first entries that follow each other, behind the one that precedes them; or none. */
+    /**
+     * Returns the first run of consecutive entries, preceded by its predecessor, or an empty list.
+     */
     List<LogEntry> run() {
         List<LogEntry> run = new ArrayList<>();
         long bytes = 0;

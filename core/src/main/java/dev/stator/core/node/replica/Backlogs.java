@@ -25,21 +25,21 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Moves what members and indexes lack from the logs in a shard's memory into the change log, as the
- * logs are cut, and reads it for them when they are back. What a stream tells of is there already.
+ * Saves the entries that members and indexes lack to the change log when the logs in memory are
+ * cut, and reads them back on demand. Entries with stream records are in the change log already.
  *
- * <p>Nothing depends on a backlog: a member that finds a gap gets a snapshot, and an index is
- * repaired. So a group's is given up where the node has no room for it, and where a snapshot would
- * be smaller.
+ * <p>Correctness does not depend on a backlog: a member that meets a gap gets a snapshot, and an
+ * index is repaired. So a group's backlog is given up when the node has no room for it, or when a
+ * snapshot would be smaller.
  */
 public final class Backlogs {
-    /** Reads under way, of one message each. */
+    /** The most reads under way. Each one fills one message. */
     static final int READS_MAX = 4;
 
     private final ShardContext shard;
     private final Function<GroupId, OptionalLong> sizes;
 
-    /** Of groups where a member lacked something at the last cut. Never iterated. */
+    /** The groups in which a member lacked entries at the last cut. It is never iterated. */
     private final Map<GroupId, Kept> kept = new HashMap<>();
 
     private final SequencedMap<Reader, Runnable> waiting = new LinkedHashMap<>();
@@ -56,9 +56,9 @@ public final class Backlogs {
     }
 
     /**
-     * Who reads the files of a group.
+     * Identifies one reader of a group's backlog.
      *
-     * @param index that the node feeds; NONE where it catches up itself
+     * @param index the index that the node feeds, or NONE if the node itself is catching up
      */
     record Reader(GroupId group, NodeId node, TableId index) {}
 
@@ -71,9 +71,9 @@ public final class Backlogs {
     }
 
     /**
-     * The replica's log is about to be cut.
+     * Saves what members lack before the replica's log is cut.
      *
-     * @return up to where
+     * @return the LSN up to which the log may be cut
      */
     long keep(HostedReplica replica, long toLsn) {
         if (toLsn > replica.group().baseLsn()) {
@@ -101,10 +101,10 @@ public final class Backlogs {
     }
 
     /**
-     * Keeps the log up to an LSN before it is cut. It begins with the first entry, as the files
-     * take nothing below what they have, and a member may lack that.
+     * Saves the log up to an LSN for the indexes. It saves from the first entry on, because the
+     * files accept nothing below what they have, and a member may lack those entries.
      *
-     * @return false where there is no room
+     * @return false if there is no room
      */
     boolean keepForIndexes(HostedReplica replica, long toLsn) {
         return give(replica.group(), replica.group().baseLsn(), toLsn);
@@ -122,7 +122,7 @@ public final class Backlogs {
         return shard.port().keepInBacklog(group.id(), entries);
     }
 
-    /** Whether its beginning is deleted by now, or the items are fewer bytes. */
+    /** Returns whether the backlog's start has expired, or the backlog is larger than the items. */
     private boolean isOutgrown(HostedReplica replica, Kept backlog) {
         return shard.nowNanos() - backlog.sinceNanos >= ShardPort.BACKLOG_KEPT.toNanos()
                 || (backlog.bytes > shard.limits().catchUpBytes()
@@ -134,12 +134,12 @@ public final class Backlogs {
         return (backlog == null || !backlog.givenUp) && shard.port().hasBacklog(group);
     }
 
-    /** The replica has stopped. */
+    /** Forgets the backlog of a stopped replica. */
     void forget(GroupId group) {
         kept.remove(group);
     }
 
-    /** A member waits for its next entries. */
+    /** Reads the next entries for a follower. */
     void read(HostedReplica replica, NodeId follower) {
         Supplier<Optional<BacklogSender>> sender = replica.group()::backlogs;
         await(
@@ -154,10 +154,10 @@ public final class Backlogs {
     }
 
     /**
-     * An index waits for its next entries.
+     * Reads the next entries for an index.
      *
-     * @param then given the first of them, without a gap; not where the reader asks for others
-     *     before its turn
+     * @param then gets the first entries of the stretch, without a gap. It is not called if the
+     *     reader asks for another stretch before its turn
      */
     void read(Reader reader, Stretch stretch, Consumer<List<LogEntry>> then) {
         await(
@@ -169,7 +169,7 @@ public final class Backlogs {
                 });
     }
 
-    /** Readers take turns. */
+    /** Queues a read. Readers take turns. */
     private void await(
             Reader reader,
             Supplier<Optional<Stretch>> wanted,

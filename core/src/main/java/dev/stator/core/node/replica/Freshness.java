@@ -3,50 +3,55 @@ package dev.stator.core.node.replica;
 import dev.stator.replication.Ballot;
 
 /**
- * When a replica last held everything that its group had committed, as far as it can know: what
- * decides whether it may answer eventually consistent reads.
+ * Tracks when a replica last held everything that its group had committed. That time decides
+ * whether it may answer eventually consistent reads.
  *
- * <p>To hear the leader is not enough. A replica that was away for an hour hears it again before it
- * has caught up, and all the while it does. So a word of the leader, which says up to where the log
- * is committed, counts from the moment when it came, but only once all that is applied here. It
- * counts not before the entry that its ballot begins with is applied, too: until that one is
- * committed, a new leader does not know itself up to where its log is. While nothing more is known
- * to be committed, messages that have gone both ways for a while are as good as a word: the leader
- * would have sent what is missing.
+ * <p>Hearing the leader is not enough: a replica that was down for an hour hears it long before it
+ * has caught up. So a notice, in which the leader states its committed LSN, counts from its
+ * arrival, but only once the replica has applied that LSN. The replica must also have applied the
+ * first entry of the leader's ballot, because a new leader does not know the committed LSN before
+ * that entry is committed. While no later commit is known, an unbroken exchange of messages counts
+ * as a notice: the leader would have sent what is missing.
  *
- * <p>Times are those of the node's clock, in nanoseconds.
+ * <p>Times are nanoseconds of the node's clock.
  */
 final class Freshness {
     private boolean known;
     private long freshNanos;
 
-    private Ballot lastWord = Ballot.NONE;
+    private Ballot lastNotice = Ballot.NONE;
     private long saidLsn;
 
-    /** A word that is not applied yet; the oldest one, so that under load one of them ever is. */
+    /**
+     * Whether a notice waits to be applied. The oldest one is kept, so that one is reached even
+     * under load.
+     */
     private boolean awaits;
 
     private long awaitedLsn;
     private long awaitedSinceNanos;
 
-    /** The ballot of the last entry that is known here, and the first LSN known in it. */
+    /**
+     * The ballot of the last committed entry that this replica knows. The next field has the first
+     * LSN known in that ballot.
+     */
     private Ballot committedBallot = Ballot.NONE;
 
     private long committedBallotLsn;
     private long appliedLsn;
 
     /**
-     * The leader of the ballot says that the log is committed up to there.
+     * Takes a leader's notice of its committed LSN.
      *
-     * @param heard whether the leader is heard besides. Where not, this may be of an earlier run of
-     *     either, and old: then it tells what there is at least, and not that there is no more
+     * @param heard whether the replica currently hears the leader. If not, the notice may be old,
+     *     from an earlier run of either node, and is only a lower bound
      */
     void leaderSaid(Ballot ballot, long committedLsn, boolean heard, long nowNanos) {
         saidLsn = Math.max(saidLsn, committedLsn);
         if (!heard) {
             return;
         }
-        lastWord = ballot;
+        lastNotice = ballot;
         if (!awaits) {
             awaits = true;
             awaitedLsn = committedLsn;
@@ -55,7 +60,7 @@ final class Freshness {
         settle();
     }
 
-    /** The next committed entry, or the last one of what the store holds at a start. */
+    /** Takes the next committed entry or, at a start, the last entry that the store has applied. */
     void committed(long lsn, Ballot ballot) {
         if (!ballot.equals(committedBallot)) {
             committedBallot = ballot;
@@ -69,7 +74,7 @@ final class Freshness {
     }
 
     private void settle() {
-        if (awaits && appliedLsn >= awaitedLsn && hasAppliedEntryOf(lastWord)) {
+        if (awaits && appliedLsn >= awaitedLsn && hasAppliedEntryOf(lastNotice)) {
             awaits = false;
             renew(awaitedSinceNanos);
         }
@@ -79,7 +84,7 @@ final class Freshness {
         return committedBallot.equals(ballot) && appliedLsn >= committedBallotLsn;
     }
 
-    /** The replica holds now whatever is committed. */
+    /** Records that the replica holds everything that is committed at this time. */
     void renew(long nowNanos) {
         if (!known || nowNanos - freshNanos > 0) {
             known = true;
@@ -88,11 +93,12 @@ final class Freshness {
     }
 
     /**
-     * Whether all is applied that this leader has said to be committed, and it has said something.
+     * Returns whether this leader has sent a notice, and the replica has applied all that was
+     * announced.
      */
     boolean hasAllOf(Ballot leader) {
         return !leader.equals(Ballot.NONE)
-                && leader.equals(lastWord)
+                && leader.equals(lastNotice)
                 && appliedLsn >= saidLsn
                 && hasAppliedEntryOf(leader);
     }

@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the requests that one replica takes, and finds where a hot partition is to be split
- * (ATC'22, section 4.4).
+ * Counts the requests to one replica, and finds the key at which to split a hot partition (ATC'22,
+ * section 4.4).
  *
- * <p>In the window after a hot one it keeps a uniform sample of the keys. The key that halves the
- * sample is tried on the sample of the next window: a split helps only if the requests that come
- * afterwards go to both parts. A partition that is not hot has no sample.
+ * <p>In the window after a hot one it keeps a uniform sample of the keys. The key that halves this
+ * sample is tested on the sample of the next window, because a split helps only if later requests
+ * go to both parts. A partition that is not hot keeps no sample.
  */
 final class Heat {
     static final int SAMPLE_KEYS = 128;
 
-    /** The part with fewer requests has at least one of so many. */
+    /** The cooler part must get at least one in this many requests. */
     private static final int SMALLER_PART = 6;
 
     private final ReplicaDescriptor partition;
@@ -32,7 +32,7 @@ final class Heat {
     private @Nullable List<PlacementKey> sample;
     private long offered;
 
-    /** What has halved the sample of the window before. */
+    /** The key that halved the previous window's sample. */
     private @Nullable PlacementKey candidate;
 
     private Verdict verdict = Verdict.CALM;
@@ -56,7 +56,7 @@ final class Heat {
         }
     }
 
-    /** Reservoir sampling (Vitter 1985), by numbers that follow from the count. */
+    /** Samples into a reservoir (Vitter 1985). A hash of the count replaces random numbers. */
     private void offer(List<PlacementKey> keys, PlacementKey key) {
         offered++;
         if (keys.size() < SAMPLE_KEYS) {
@@ -75,12 +75,14 @@ final class Heat {
         return nowNanos - beganNanos >= limits.windowNanos();
     }
 
-    /** Of the last window; CALM where no request has ended the one after it. */
+    /**
+     * Returns the last window's verdict, or CALM if no request has come to end the window after it.
+     */
     Verdict verdict(SplitLimits limits, long nowNanos) {
         return nowNanos - beganNanos < 2 * limits.windowNanos() ? verdict : Verdict.CALM;
     }
 
-    /** Tells of the present window, and begins the next one. */
+    /** Returns the finding of the current window, and begins the next one. */
     Finding endWindow(SplitLimits limits, long nowNanos) {
         double seconds = (nowNanos - beganNanos) / (double) TimeUnit.SECONDS.toNanos(1);
         boolean isHot =
@@ -112,7 +114,10 @@ final class Heat {
         return finding;
     }
 
-    /** Between two item collections, where that is nearly as good as inside of one. */
+    /**
+     * Returns a key that halves the sample. It prefers one between item collections if that is
+     * nearly as even.
+     */
     private Optional<PlacementKey> middle(List<PlacementKey> sorted) {
         Optional<PlacementKey> best = Optional.empty();
         int leastFault = Integer.MAX_VALUE;

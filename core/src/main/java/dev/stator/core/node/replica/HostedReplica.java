@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A replica of a partition on this node, as a member of its replication group: its log, its votes
- * and its messages. What is committed goes to its {@link ReplicaStorage}.
+ * and its messages. Committed entries go to its {@link ReplicaStorage}.
  */
 public final class HostedReplica
         implements GroupPort,
@@ -40,7 +40,7 @@ public final class HostedReplica
     private final ShardContext shard;
     private final ReplicaHost host;
 
-    /** With the range that the partition began with. */
+    /** The descriptor with the range that the partition had before any split. */
     private final ReplicaDescriptor descriptor;
 
     private final ReplicationGroup group;
@@ -88,7 +88,9 @@ public final class HostedReplica
                 descriptor.group(), descriptor.members(), log, recovered);
     }
 
-    /** A first member of a group that was split off at an LSN: its log begins there. */
+    /**
+     * Creates a first member of a group that was split off at an LSN. Its log begins at that LSN.
+     */
     public static HostedReplica child(
             ShardContext shard, ReplicaHost host, ReplicaDescriptor descriptor, long lsn) {
         RecoveredReplica log = new RecoveredReplica();
@@ -102,35 +104,35 @@ public final class HostedReplica
         group.checkpoint();
     }
 
-    /** To be called once the shard knows this replica. */
+    /** Starts the replica from the store's position. The shard must have registered it. */
     public void start(StorePosition position) {
         storage.start(position);
     }
 
-    /** The same for a replica of which the node has lost all, its votes included. */
+    /** Starts a replica of which the node has lost everything, its votes included. */
     public void startWithoutLog() {
         storage.startVoid();
         group.loseLog();
     }
 
     /**
-     * The same for a replica that comes to a group that is there already.
+     * Starts a replica that joins an existing group.
      *
-     * @param before what the node's last replica of the group has left
+     * @param before the promise and LSN that the node's previous replica of the group has left
      */
     public void join(ReplicaRecord.Left before) {
         storage.startVoid();
         group.join(before.promised(), before.lsn(), shard.nowNanos());
     }
 
-    /** Exchanges members where this replica leads. */
+    /** Changes the group's members, if this replica leads. */
     public void changeMembers(List<Member> wanted) {
         group.changeMembers(wanted, shard.nowNanos());
         shard.wake(this);
         flushLater();
     }
 
-    /** With the range that the partition has in a state. */
+    /** Returns the descriptor with the range that the partition has in an encoded state. */
     public ReplicaDescriptor descriptorAt(byte[] state) {
         return PartitionState.decode(state).splits().narrow(descriptor);
     }
@@ -147,7 +149,7 @@ public final class HostedReplica
         return storage.partition();
     }
 
-    /** Whether it has a partition to ask: not after it has stopped, nor while it is refilled. */
+    /** Returns whether the replica can take calls: it has not stopped, and it has its items. */
     public boolean isUsable() {
         return !stopped && storage.hasItems();
     }
@@ -201,15 +203,12 @@ public final class HostedReplica
         group.leaveBehind(nowNanos);
         long cut = before - group.logSizeBytes();
         if (cut > 0) {
-            shard.wake(this); // The followers are to cut theirs.
+            shard.wake(this); // The followers must learn of the cut.
         }
         return cut;
     }
 
-    /**
-     * Takes no part any more: neither votes nor answers. Whoever leads goes on without this
-     * replica.
-     */
+    /** Stops the replica for good: it neither votes nor answers. The group goes on without it. */
     public void stop() {
         if (!stopped) {
             group.resign(shard.nowNanos());
@@ -236,7 +235,10 @@ public final class HostedReplica
         }
     }
 
-    /** Null where the shard takes no entries. A new leader is followed all the same. */
+    /**
+     * Returns the message, or null if the shard has no room for its entries. A new leader's message
+     * is kept without entries, so that the replica follows it.
+     */
     private @Nullable GroupMessage withinBounds(GroupMessage message) {
         if (message instanceof GroupMessage.Accept accept
                 && !shard.intake().takes(id(), accept, group.logSizeBytes())) {
@@ -291,13 +293,16 @@ public final class HostedReplica
 
     public void flush() {
         if (wantsFlush) {
-            indexes.committed(); // Which may propose something.
+            indexes.committed(); // This may propose an entry.
             wantsFlush = false;
             group.flush(shard.nowNanos());
         }
     }
 
-    /** Once what has come with this one is done, so that one message tells of all. */
+    /**
+     * Schedules a flush after the current events, so that one message carries the entries of all of
+     * them.
+     */
     void flushLater() {
         if (!wantsFlush && group.leads()) {
             wantsFlush = true;
@@ -311,7 +316,9 @@ public final class HostedReplica
     public void send(NodeId to, GroupMessage message) {
         if (message instanceof GroupMessage.Inquiry
                 && Invitations.isOfChild(group.configuration())) {
-            unanswered(to); // Its parent may not come to the split, and its vote may be needed.
+            unanswered(
+                    to); // The member's parent may never reach the split, and the child may need
+                         // its vote.
         }
         shard.send(shard.storageOf(to), new Message.Replication(descriptor.group(), message));
     }

@@ -41,8 +41,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica does for global secondary indexes, those of its table and the one that it may be a
- * part of: joins its partition with a {@link Propagator}, and both with the network.
+ * Does a replica's work for global secondary indexes, both as the source of changes and as a
+ * partition of an index. It connects the partition with a {@link Propagator}, and both with the
+ * network.
  */
 public final class IndexMaintenance implements FeedHost {
     private final HostedReplica replica;
@@ -50,18 +51,20 @@ public final class IndexMaintenance implements FeedHost {
     private final Propagator propagator;
     private final UntakenLog untaken;
 
-    /** What auto-admin waits for; null for nothing. */
+    /** Auto-admin's open question, or null. */
     private @Nullable Question question;
 
     /**
-     * Auto-admin wants to know when this partition knows its table's indexes, and when what was
-     * there before is in them. It asks again and again, but need not wait for that.
+     * Auto-admin's question whether this partition knows its table's indexes and has backfilled
+     * them. Auto-admin repeats it, but the replica also answers as soon as the answer changes.
      */
     private static final class Question {
         private final Address from;
         private final DefineTable define;
 
-        /** The indexes that were told to be backfilled; null before the first answer. */
+        /**
+         * The indexes that the last answer named as backfilled, or null before the first answer.
+         */
         private @Nullable List<TableId> told;
 
         Question(Address from, DefineTable define) {
@@ -93,9 +96,9 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     /**
-     * Does what can be done.
+     * Advances the feeds, and answers auto-admin if there is news.
      *
-     * @return whether there is something under way
+     * @return whether work is still under way
      */
     boolean advance() {
         boolean underWay = propagator.advance();
@@ -110,17 +113,19 @@ public final class IndexMaintenance implements FeedHost {
         return underWay || question != null;
     }
 
-    /** Up to where the log may be cut now, of what the group wants to. */
+    /**
+     * Returns how far the log may be cut, given that the group wants to cut it up to {@code toLsn}.
+     */
     long release(long toLsn) {
         return untaken.release(toLsn);
     }
 
-    /** Whether that was less, so that the group is to ask again. */
+    /** Returns whether a cut is held back, so that the group must ask again. */
     boolean holdsCut() {
         return untaken.holdsCut();
     }
 
-    /** To be called when entries were committed, once for many. */
+    /** Feeds newly committed changes to the indexes. One call covers many entries. */
     void committed() {
         if (replica.isUsable() && replica.partition().records().bytes() > 0) {
             propagator.advance();
@@ -128,8 +133,8 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     /**
-     * To be called before a writer is answered: whoever reads an index after that answer can know
-     * that the index lacks the write.
+     * Publishes how far each index lags. It is called before a write is answered, so that a later
+     * read of an index can wait for that write.
      */
     void tellProgress() {
         propagator.tellProgress();
@@ -139,18 +144,20 @@ public final class IndexMaintenance implements FeedHost {
         return propagator.lags();
     }
 
-    /** Of the change records that some index has not taken. */
+    /** Returns the size of the change records that some index has not taken. */
     public long untakenBytes() {
         propagator.advance();
         return propagator.untakenBytes();
     }
 
-    /** Whether an index is being repaired from this partition. */
+    /** Returns whether an index is being repaired from this partition. */
     public boolean repairs() {
         return propagator.repairs();
     }
 
-    /** Whether it is known how far each index has got, and so whether one needs a repair. */
+    /**
+     * Returns whether it is known how far each index has got, and so whether one needs a repair.
+     */
     public boolean knowsPositions() {
         return propagator.knowsPositions();
     }
@@ -160,7 +167,7 @@ public final class IndexMaintenance implements FeedHost {
     public void onMessage(Address from, IndexMessage message) {
         switch (message) {
             case DefineTable define -> {
-                if (replica.group().leads()) { // Else nothing would ever end the question.
+                if (replica.group().leads()) { // A follower would never end the question.
                     question = new Question(from, define);
                     define(question);
                 }
@@ -257,7 +264,10 @@ public final class IndexMaintenance implements FeedHost {
                                                         replica.storage().leader())));
     }
 
-    /** A member that has not come so far says nothing: it may have the entries soon. */
+    /**
+     * Answers a request for entries. A member that lacks them stays silent, since it may have them
+     * soon.
+     */
     private void tellLog(Address from, AskLog ask) {
         long toLsn = Math.min(ask.toLsn(), replica.group().committedLsn());
         if (ask.afterLsn() < toLsn) {

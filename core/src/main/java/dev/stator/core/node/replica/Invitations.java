@@ -9,11 +9,14 @@ import dev.stator.replication.Configuration;
 import dev.stator.replication.NodeId;
 import java.util.function.LongSupplier;
 
-/** How a node is asked to host its replica of a group. */
+/** Builds the message that asks a node to create its replica of a group. */
 final class Invitations {
     private Invitations() {}
 
-    /** A first member may have come into being without its replica; others join. */
+    /**
+     * Returns the invitation for a member. A first member creates its replica as the others did; a
+     * later member joins.
+     */
     static Message of(HostedReplica asking, NodeId member, LongSupplier callIds) {
         Configuration present = asking.group().configuration();
         boolean isMember = present.members().stream().anyMatch(m -> m.node().equals(member));
@@ -26,7 +29,7 @@ final class Invitations {
                 : new MembershipMessage.JoinGroup(told);
     }
 
-    /** Whether these are the first members of a group that was split off. */
+    /** Returns whether these are the first members of a group that was split off. */
     static boolean isOfChild(Configuration members) {
         return members.lsn() > 0 && members.ballot().equals(Ballot.NONE);
     }

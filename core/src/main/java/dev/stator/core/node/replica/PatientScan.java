@@ -7,8 +7,8 @@ import dev.stator.core.store.StoreRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's scan that waits at damage, and goes on behind its last row once that is repaired. It
- * never ends where the leadership ends first.
+ * A leader's scan that waits at damage, and continues after its last row once the damage is
+ * repaired. It never completes if the leadership ends first.
  */
 final class PatientScan implements Collector, ScanEnd {
     private final PartitionHost host;

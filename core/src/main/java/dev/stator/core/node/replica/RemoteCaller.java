@@ -6,9 +6,9 @@ import dev.stator.core.wire.Message.PartitionCall;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who waits for the answer of a replica, under what identifier, and until when.
+ * The sender of a call that waits for a replica's answer.
  *
- * @param deadlineNanos on the shard's clock; has a meaning only where the call has a deadline
+ * @param deadlineNanos a time on the shard's clock, valid only if the call has a deadline
  */
 record RemoteCaller(Address address, long callId, boolean hasDeadline, long deadlineNanos)
         implements PartitionHost.Caller {

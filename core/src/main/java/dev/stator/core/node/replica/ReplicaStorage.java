@@ -44,25 +44,25 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items of a replica: joins its partition, which evaluates requests into commands and applies
- * them, with the node's store. That of a log replica is void.
+ * The items of a replica. It connects the partition, which turns requests into commands and applies
+ * them, with the node's store. The storage of a log replica is void.
  */
 public final class ReplicaStorage implements PartitionHost {
-    /** Of the values that cannot be decoded, one is reported in this time. */
+    /** At most one undecodable value is reported in this time. */
     private static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ShardContext shard;
     private final ReplicaHost host;
     private final HostedReplica replica;
 
-    /** With the range that the partition began with. */
+    /** The descriptor with the range that the partition had before any split. */
     private final ReplicaDescriptor descriptor;
 
     private final ReplicationGroup group;
     private final Freshness freshness = new Freshness();
     private Partition partition;
 
-    /** The store lacks the replica's content, until a snapshot is whole. */
+    /** Whether the store lacks the replica's items. Only a whole snapshot or a split ends that. */
     private boolean isVoid;
 
     private Heat heat;
@@ -72,11 +72,14 @@ public final class ReplicaStorage implements PartitionHost {
     /** Whether the change log was given entries of the group in this run of the node. */
     private boolean hasLogged;
 
-    /** Why the replica stops once the present event is done; until then no entry is taken. */
+    /**
+     * The reason to stop the replica after the current events, or null. No entry is applied while
+     * it is set.
+     */
     private @Nullable String defect;
 
     /**
-     * @param replica which has its descriptor and its group already
+     * @param replica must have its descriptor and its group already
      */
     ReplicaStorage(
             ShardContext shard, ReplicaHost host, HostedReplica replica, StorePosition position) {
@@ -94,7 +97,7 @@ public final class ReplicaStorage implements PartitionHost {
         this.isVoid = found == null;
     }
 
-    /** Null where the store's record of the position cannot be read. */
+    /** Returns the partition at a position, or null if the stored state cannot be decoded. */
     private @Nullable Partition partitionAt(StorePosition position) {
         try {
             return new Partition(
@@ -116,7 +119,7 @@ public final class ReplicaStorage implements PartitionHost {
             group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
         } else {
             if (position.appliedLsn() == 0 && !position.isVoid()) {
-                host.markVoid(id()); // What cannot be read here stays: another version may read it.
+                host.markVoid(id()); // An undecodable position stays: another version may read it.
             }
             group.loseStore();
         }
@@ -126,7 +129,7 @@ public final class ReplicaStorage implements PartitionHost {
         return state.configuration().orElse(Configuration.first(descriptor.members()));
     }
 
-    /** The store holds all up to this entry. */
+    /** Records that the store has applied the log up to this entry. */
     private void holds(long lsn, Ballot ballot) {
         freshness.committed(lsn, ballot);
         freshness.applied(lsn);
@@ -161,7 +164,7 @@ public final class ReplicaStorage implements PartitionHost {
         return partition;
     }
 
-    /** There are no items until a snapshot is installed. */
+    /** Starts without items, until a snapshot is installed. */
     void startVoid() {
         isVoid = true;
     }
@@ -192,7 +195,9 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /**
-     * @param fitted makes of the entry's batch what this node's store is to take
+     * Applies a committed entry to the partition, and gives its batch to the store.
+     *
+     * @param fitted adapts the batch to this node's store
      */
     public void apply(LogEntry entry, UnaryOperator<StoreBatch> fitted) {
         if (replica.stopped() || defect != null || isVoid) {
@@ -226,14 +231,16 @@ public final class ReplicaStorage implements PartitionHost {
         }
     }
 
-    /** The leader that is followed has said what is committed. */
+    /** Takes the committed LSN from a message of the current leader. */
     void leaderSaid(GroupMessage.Accept accept) {
         long now = shard.nowNanos();
         freshness.leaderSaid(accept.ballot(), accept.committedLsn(), group.hearsLeader(now), now);
     }
 
     /**
-     * @return for how long no more items expire
+     * Deletes expired items.
+     *
+     * @return the time until the next item expires
      */
     long expireItems() {
         return isVoid ? Long.MAX_VALUE : partition.expireItems(shard.nowNanos());
@@ -242,8 +249,8 @@ public final class ReplicaStorage implements PartitionHost {
     // ---- Snapshots and damage
 
     /**
-     * Whether a snapshot is wanted: not a late one that this replica has got past, nor one that
-     * ends below what the log has cut, since the entries in between would be missing.
+     * Returns whether a snapshot at this LSN is useful. It is not if the replica has passed that
+     * LSN, or if the log is cut above it, since the entries in between would be missing.
      */
     public boolean isHelpedBy(long snapshotLsn) {
         return !group.leads()
@@ -252,9 +259,9 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /**
-     * A snapshot is whole and on disk.
+     * Installs a snapshot that is whole and on disk.
      *
-     * @return false where it is of no use any more
+     * @return false if the snapshot has become useless
      */
     public boolean install(long lsn, byte[] encodedState) {
         if (!group.isMadeWholeBy(lsn)) {
@@ -271,7 +278,7 @@ public final class ReplicaStorage implements PartitionHost {
         return true;
     }
 
-    /** Stops the replica for what was found in the event that is done now. */
+    /** Stops the replica if the events just handled have found a defect. */
     public void settleDefect() {
         String found = defect;
         defect = null;
@@ -282,8 +289,8 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /**
-     * The replica goes on as a log replica. Its items are void in the store too, so that they are
-     * not taken for whole after a restart.
+     * Turns the replica into a log replica. Its position in the store is voided too, so that its
+     * items do not count as whole after a restart.
      */
     public void giveUpForLog() {
         Invariants.check(
@@ -297,7 +304,7 @@ public final class ReplicaStorage implements PartitionHost {
         shard.wake(replica);
     }
 
-    /** The first chunk of a snapshot is about to take the place of the items. */
+    /** Gives up the items, which the first chunk of a snapshot is about to replace. */
     public void giveUpForSnapshot(long snapshotLsn) {
         Invariants.check(
                 isVoid || snapshotLsn > partition.committedLsn(),
@@ -307,7 +314,10 @@ public final class ReplicaStorage implements PartitionHost {
         loseItems();
     }
 
-    /** The change log outlasts the items: it is told up to where it has everything. */
+    /**
+     * Gives up the items. The change log outlasts them, so it is told up to which LSN it is
+     * complete.
+     */
     private void loseItems() {
         isVoid = true;
         host.forgetSplits(replica);
@@ -347,7 +357,7 @@ public final class ReplicaStorage implements PartitionHost {
         heat.count(key, writes);
     }
 
-    /** What was asked of the whole says nothing of the part. */
+    /** Resets the heat after a split: the load of the whole partition says nothing about a part. */
     public void coolDown() {
         heat = new Heat(descriptor, shard.nowNanos());
     }

@@ -4,14 +4,14 @@ import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.key.PlacementKey;
 import java.util.Optional;
 
-/** Where a partition may be divided. */
+/** Finds the keys at which a partition may be split. */
 public final class SplitPoints {
     private SplitPoints() {}
 
     /**
-     * The shortest bound between two keys; empty where they cannot be parted.
+     * Returns the shortest bound between two keys, or empty if no split may separate them.
      *
-     * @param keepsCollections whether the table has local indexes
+     * @param keepsCollections whether item collections must stay whole, as local indexes require
      */
     public static Optional<PlacementKey> between(
             PlacementKey lower, PlacementKey upper, boolean keepsCollections) {

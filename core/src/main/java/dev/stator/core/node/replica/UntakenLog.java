@@ -22,11 +22,11 @@ import java.util.function.Consumer;
  *     └──trimmed; or no room at all────┘ └──────────────────────┘
  * </pre>
  *
- * <p>What is held stays in memory and in the WAL. An index that keeps up has it within a second, so
- * only the records of one that lags go into files, or those that the logs have no room for.
+ * <p>Held entries stay in memory and in the WAL. An index that keeps up takes them within a second.
+ * So entries go into files only if an index lags or the logs have no room for them.
  */
 final class UntakenLog {
-    /** Several times what passes between two trims. */
+    /** This is several times the interval between two trims. */
     static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final HostedReplica replica;
@@ -36,7 +36,7 @@ final class UntakenLog {
     private long heldSinceNanos;
     private long heldToLsn;
 
-    /** Up to here the log may be cut, whatever indexes lack. */
+    /** The log may be cut up to this LSN, whatever the indexes lack. */
     private long releasedLsn;
 
     private enum State {
@@ -51,7 +51,7 @@ final class UntakenLog {
         this.backlogs = backlogs;
     }
 
-    /** Whether a cut waits, for which the group is to be given ticks. */
+    /** Returns whether a cut is held back. The group needs ticks meanwhile. */
     boolean holdsCut() {
         if (state == State.HELD && Math.max(freeLsn(), replica.group().baseLsn()) >= heldToLsn) {
             state = State.RELEASED;
@@ -59,7 +59,9 @@ final class UntakenLog {
         return state == State.HELD;
     }
 
-    /** Up to where the log may be cut now, of what the group wants to. */
+    /**
+     * Returns how far the log may be cut, given that the group wants to cut it up to {@code toLsn}.
+     */
     long release(long toLsn) {
         heldToLsn = toLsn;
         if (state == State.HELD && toLsn <= freeLsn()) {
@@ -125,7 +127,7 @@ final class UntakenLog {
     /**
      * Reads a page of committed entries for an index that a node feeds.
      *
-     * @param then given them without a gap; none where the first one is not here
+     * @param then gets the entries without a gap, or none if the first one is missing
      */
     void read(
             NodeId node, TableId index, long afterLsn, long toLsn, Consumer<List<LogEntry>> then) {

@@ -30,26 +30,26 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what the groups hold that this shard leads, by reading them from end to end, one after the
- * other, at a pace that is always the same: a page at a time, and no more of them than fit into
- * {@link #PAGE_EVERY_NANOS} each. So a count costs nothing when a write is made, and its age
- * follows from how much there is: seconds for small tables, hours for terabytes (the service itself
- * counts every six hours; API reference, TableDescription). A group that has not changed is not
- * counted again. Every item that is read is checked, too. Where a group has more than a partition
- * is to have, the walk finds the key below which half of that lies.
+ * Counts the items of the groups that this shard leads. It scans one group after the other, one
+ * page every {@link #PAGE_EVERY_NANOS}. So counting adds nothing to a write, and the age of a count
+ * grows with the data: seconds for small tables, hours for terabytes. The service itself counts
+ * every six hours (API reference, TableDescription).
  *
- * <p>Single owner; pure.
+ * <p>An unchanged group is not counted again. The scan checks every item that it reads. In a group
+ * above the size limit it also finds the key below which half of that limit lies.
+ *
+ * <p>Only the shard's thread uses this class.
  */
 final class Census {
-    /** 2 MB a second at most: a small part of what a disk or a processor can do. */
+    /** This allows 2 MB a second, a small part of what a disk or a processor can do. */
     static final long PAGE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     static final int PAGE_BYTES = 512 << 10;
 
-    /** Groups that are looked at in search of the next one to count, each time. */
+    /** The most groups that one search for the next group to count examines. */
     static final int SEARCHED_MAX = 256;
 
-    /** Groups that are too large, told at a time. */
+    /** The most oversized groups in one report. */
     private static final int OVERSIZED_MAX = 16;
 
     private static final GroupId START = new GroupId(0);
@@ -72,38 +72,40 @@ final class Census {
 
     /** Reads the store. */
     interface Scanner {
-        /** One of the two is called, on the owner's thread and not from within the call. */
+        /** Scans a range. One of the two completions is called later, on the shard's thread. */
         void scan(StoreRange range, Collector collector, Runnable done, Consumer<String> damaged);
     }
 
-    /** A replica, as far as it can be counted. */
+    /** A replica, as the census sees it. */
     interface Subject {
         GroupId id();
 
-        /** Whether it leads, is up to date, and holds items of tables or indexes. */
+        /**
+         * Returns whether the replica leads, is up to date, and holds items of a table or index.
+         */
         boolean countable();
 
         long ballotRound();
 
-        /** Up to where the log is applied. */
+        /** Returns the last LSN that the store has applied. */
         long appliedLsn();
 
-        /** Where its items are in the store. */
+        /** Returns the range of the store that has the replica's items. */
         StoreRange items();
 
-        /** Where the entries of its table's local secondary indexes are, by name. */
+        /** Returns the store's range for each local secondary index, by name. */
         SequencedMap<String, StoreRange> localIndexes();
 
-        /** The store cannot read some of its rows. */
+        /** Reports that the store cannot read some of the replica's rows. */
         void damaged(String detail);
 
-        /** A value cannot be decoded. */
+        /** Reports a value that cannot be decoded. */
         void corrupt(byte[] key, String detail);
     }
 
     private record Counted(GroupContents contents, long upToLsn) {}
 
-    /** One group being counted: its items, then the entries of each local index. */
+    /** The scan of one group: first its items, then the entries of each local index. */
     private final class Walk {
         private final Subject subject;
         private final long ballotRound;
@@ -194,7 +196,9 @@ final class Census {
         }
     }
 
-    /** Finds the first place to split at behind so many bytes. Used by one thread at a time. */
+    /**
+     * Finds the first possible split point after a number of bytes. One thread at a time uses it.
+     */
     private static final class Middle {
         private final boolean keepsCollections;
         private long bytesLeft;
@@ -220,7 +224,7 @@ final class Census {
         }
     }
 
-    /** Counts a page. Used by one thread at a time. */
+    /** Counts one page. One thread at a time uses it. */
     private static final class Page implements Collector {
         private static final byte[] NO_KEY = {};
 
@@ -258,7 +262,7 @@ final class Census {
         }
     }
 
-    /** Lets time pass: reads a page if one is due. */
+    /** Reads the next page if it is due. */
     <R> void onTick(
             NavigableMap<GroupId, R> replicas, Function<R, Subject> subjectOf, long nowNanos) {
         Walk current = walk;
@@ -304,7 +308,7 @@ final class Census {
                 || before.contents().ballotRound() != subject.ballotRound();
     }
 
-    /** This node leads the group no more, or it was split: it is to be counted anew. */
+    /** Discards the count of a group that was split or that this node has stopped leading. */
     void forget(GroupId group) {
         counted.remove(group);
         oversized.remove(group);
@@ -320,7 +324,7 @@ final class Census {
                 : OptionalLong.of(last.contents().items().sizeBytes());
     }
 
-    /** The next of the groups that are to be split for their size. */
+    /** Returns the next few groups that are large enough to be split. */
     List<Finding> oversized() {
         List<Finding> told =
                 oversized.tailMap(lastOversized, false).entrySet().stream()
@@ -337,7 +341,7 @@ final class Census {
         return told;
     }
 
-    /** The next slice of what was counted. For every auto-admin. */
+    /** Returns the next slice of the counts, for every auto-admin. */
     ContentsCounted nextCounted() {
         int size = RouteReporter.sliceGroups(counted.size());
         List<GroupContents> slice = new ArrayList<>();

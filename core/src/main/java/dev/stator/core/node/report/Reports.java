@@ -35,13 +35,14 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Tells every MemDS and auto-admin of a shard's groups: news at once, and a slice of everything
- * every second. Of that slice leaderships are {@linkplain LeadershipReturn brought back}.
+ * Reports a shard's groups to every MemDS and auto-admin: changes at once, and one slice of
+ * everything each second. The groups of that slice are also candidates for a {@link
+ * LeadershipReturn}.
  */
 public final class Reports {
     private static final long REPORT_NANOS = 1_000_000_000L;
 
-    /** Of the hottest partitions, told each second. */
+    /** The most findings reported per second. The hottest partitions come first. */
     private static final int FINDINGS_MAX = 256;
 
     private final ShardContext shard;
@@ -66,7 +67,7 @@ public final class Reports {
                         shard.nowNanos());
     }
 
-    /** Which groups the shard leads, and which replicas it has. */
+    /** Returns the record of which groups the shard leads and which replicas it has. */
     public RouteReporter routes() {
         return routes;
     }
@@ -85,7 +86,7 @@ public final class Reports {
         }
     }
 
-    /** Of a group's items when they were counted last; empty where this shard has not. */
+    /** Returns the size of a group's items at the last census, if this shard has counted them. */
     public OptionalLong sizeBytes(GroupId group) {
         return census.sizeBytes(group);
     }
@@ -96,7 +97,10 @@ public final class Reports {
         }
     }
 
-    /** What was counted of the replica is of more than it has. */
+    /**
+     * Discards the count and the heat of a parent, which include its child's, and reports the
+     * split.
+     */
     public void wasSplit(HostedReplica replica) {
         replica.storage().coolDown();
         findings.remove(replica.id());
@@ -104,7 +108,7 @@ public final class Reports {
         routes.tellAgain(replica.id());
     }
 
-    /** Tells what the shard has come to lead, or has split, since the last time. */
+    /** Reports the leaderships gained and the splits applied since the last call. */
     public void tellNews(Map<GroupId, HostedReplica> replicas) {
         routes.takeNews()
                 .ifPresent(news -> {
@@ -141,7 +145,10 @@ public final class Reports {
         }
     }
 
-    /** The system group stays where it is, and the control plane with it. */
+    /**
+     * Returns the replicas of a slice. It omits the system group, whose hand-over would move
+     * auto-admin.
+     */
     private static List<HostedReplica> led(PushRoutes slice, Map<GroupId, HostedReplica> replicas) {
         return slice.routes().stream()
                 .filter(route -> !route.group().equals(GroupId.SYSTEM))
@@ -165,7 +172,7 @@ public final class Reports {
         return new ProgressTold(progress);
     }
 
-    /** The splits first: MemDS takes the route only of a group that it knows. */
+    /** Sends splits before routes, because MemDS takes a route only for a group that it knows. */
     private void tellMemDs(PushRoutes told, Map<GroupId, HostedReplica> replicas) {
         List<MadeSplit> splits =
                 led(told, replicas).stream().flatMap(parent -> lastSplit(parent).stream()).toList();

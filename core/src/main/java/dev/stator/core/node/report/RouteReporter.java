@@ -12,23 +12,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a storage node tells of its groups: which of them it leads, to every MemDS and auto-admin,
- * and which replicas it has, to every auto-admin. News goes out at once and is not confirmed; a
- * slice of everything goes out every second, which makes up for what was lost at the same cost
- * whether much was lost or nothing (constant work). Owned by the thread that owns the node's list
- * of groups.
+ * Tracks what a shard reports about its groups: which it leads, to every MemDS and auto-admin, and
+ * which replicas it has, to every auto-admin. A change is sent at once and is not acknowledged. One
+ * slice of everything is sent each second, which repairs lost messages at a constant cost. Only the
+ * shard's thread uses this class.
  */
 public final class RouteReporter {
-    /** Groups of one piece of news: about 50 KB on the wire. */
+    /** The most groups in one message of changes: about 50 KB on the wire. */
     static final int NEWS_GROUPS = 512;
 
     /**
-     * Groups of one slice, of which there is one a second: 10,000 groups are told in less than
-     * three minutes. Whoever is told forgets what it has not heard of for five.
+     * The groups in one slice. At one slice a second, 10,000 groups take less than three minutes. A
+     * receiver forgets a group that it has not heard of for five.
      */
     static final int SLICE_GROUPS = 64;
 
-    /** Slices that tell everything, at most: where there is more, slices are larger. */
+    /** The most slices that cover all groups. With more groups the slices grow. */
     private static final int SLICES_MAX = 180;
 
     private static final GroupId START = new GroupId(0);
@@ -39,7 +38,7 @@ public final class RouteReporter {
     private @Nullable GroupId routesTold;
     private GroupId replicasTold = START;
 
-    /** This node leads the group, or leads it with other members. */
+    /** Records that this node leads the group, or that the group's members have changed. */
     void leads(GroupRoute route) {
         GroupRoute before = led.put(route.group(), route);
         if (!route.equals(before)) {
@@ -47,29 +46,29 @@ public final class RouteReporter {
         }
     }
 
-    /** This node does not lead the group any more. Who does will tell. */
+    /** Records that this node has stopped leading the group. The next leader reports the change. */
     void leadsNoMore(GroupId group) {
         led.remove(group);
         news.remove(group);
     }
 
-    /** A replica of the group is on this node's disk. */
+    /** Records that this node has a replica of the group. */
     public void holds(GroupId group) {
         held.add(group);
     }
 
-    /** No replica of the group is on this node's disk any more. */
+    /** Records that this node has dropped its replica of the group. */
     public void holdsNoMore(GroupId group) {
         held.remove(group);
         leadsNoMore(group);
     }
 
-    /** Somebody may know nothing of what was told before. */
+    /** Reports all routes again, because a receiver may have restarted. */
     public void tellAll() {
         news.putAll(led);
     }
 
-    /** What is told beside the group's route has changed, if this node leads it. */
+    /** Reports a group again after a split, if this node leads it. */
     void tellAgain(GroupId group) {
         GroupRoute route = led.get(group);
         if (route != null) {
@@ -85,7 +84,7 @@ public final class RouteReporter {
         return Math.max(SLICE_GROUPS, all / SLICES_MAX + 1);
     }
 
-    /** What changed since the last time; empty if nothing did. For every MemDS and auto-admin. */
+    /** Returns the routes that have changed since the last call, if any. */
     Optional<PushRoutes> takeNews() {
         if (news.isEmpty()) {
             return Optional.empty();
@@ -97,7 +96,7 @@ public final class RouteReporter {
         return Optional.of(new PushRoutes(routes));
     }
 
-    /** The next slice of what this node leads. For every MemDS and auto-admin. */
+    /** Returns the next slice of the groups that this node leads. */
     PushRoutes nextRoutes() {
         int size = sliceGroups(led.size());
         List<GroupRoute> routes = new ArrayList<>();
@@ -112,7 +111,7 @@ public final class RouteReporter {
         return new PushRoutes(routes);
     }
 
-    /** The next slice of what this node holds. For every auto-admin. */
+    /** Returns the next slice of the replicas that this node has. */
     ReplicasHeld nextReplicas() {
         int size = sliceGroups(held.size());
         List<GroupId> groups = new ArrayList<>();

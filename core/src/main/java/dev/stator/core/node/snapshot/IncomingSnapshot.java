@@ -19,13 +19,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot that one replica receives, by one transfer or by several in turn. A chunk is taken
- * where it goes on from exactly what is here, or begins anew; the first one voids what the store
- * holds. The replica's acceptor goes on all the while: what it has promised and accepted is in the
- * log, not in the store.
+ * The snapshot that one replica receives, in one transfer or in several. A chunk is taken only if
+ * it continues exactly at the cursor or starts over. The first chunk voids what the store holds.
+ * The replica's acceptor keeps working meanwhile, because its promises and entries are in the log.
  *
- * <p>A replica with items says so in its answer to the offer. The sender then reads all of its own
- * copy before it sends the first chunk.
+ * <p>A replica that has items says so in its answer to the offer. The sender then reads all of its
+ * own copy before it sends the first chunk.
  */
 final class IncomingSnapshot {
     private final ShardContext shard;
@@ -34,31 +33,31 @@ final class IncomingSnapshot {
     private final KeyOwnership ownership;
     private final HostedReplica replica;
 
-    /** What the store has, while there is no writer. */
+    /** The store's cursor while there is no writer. */
     private SnapshotCursor stored;
 
     private @Nullable SnapshotWriter writer;
     private @Nullable Transfer transfer;
 
-    /** A chunk is being written. */
+    /** Whether a chunk is being written. */
     private boolean busy;
 
-    /** That is the last one: nothing takes its place. */
+    /** Whether that chunk is the last one. No other transfer may replace it then. */
     private boolean completing;
 
-    /** Whose chunks are taken. Numbers of snapshots are unique to their sender only. */
+    /** The transfer whose chunks are taken. Its id is unique only for its sender. */
     private static final class Transfer {
         private final Address sender;
         private final long id;
 
-        /** By index; within the sender's window. */
+        /** The chunks that wait to be written, by index. All are within the sender's window. */
         private final SortedMap<Integer, SnapshotChunk> waiting = new TreeMap<>();
 
         private int begun;
         private int written;
         private long heardAtNanos;
 
-        /** The sender was told that the replica has items to give up. */
+        /** Whether the sender was told that the replica has items to give up. */
         private boolean knowsOfItems;
 
         Transfer(Address sender, long id, long nowNanos) {
@@ -113,7 +112,7 @@ final class IncomingSnapshot {
         }
     }
 
-    /** One that was taken before is only answered again. */
+    /** Takes a chunk. A chunk that was written before is only acknowledged again. */
     void onChunk(Address from, SnapshotChunk chunk) {
         Transfer of = transfer;
         if (of == null || !of.sender.equals(from) || of.id != chunk.snapshotId()) {
@@ -138,7 +137,9 @@ final class IncomingSnapshot {
     }
 
     /**
-     * @return whether there is anything to remember: a transfer, or a replica that lacks items
+     * Ends a silent transfer, and writes a chunk that is due.
+     *
+     * @return whether this object is still needed: there is a transfer, or the replica lacks items
      */
     boolean onTick() {
         long patienceNanos = 2 * shard.timing().stallNanos();
@@ -152,7 +153,7 @@ final class IncomingSnapshot {
         return transfer != null || !replica.isUsable();
     }
 
-    /** Writes the next chunk, where it is here and its time has come. */
+    /** Writes the next chunk, if it has arrived and the pace allows it. */
     private void advance() {
         Transfer of = transfer;
         SnapshotChunk chunk = of == null || busy ? null : of.waiting.get(of.begun);
@@ -186,14 +187,17 @@ final class IncomingSnapshot {
         to.write(chunk, () -> written(of, chunk));
     }
 
-    /** The first chunk makes room, by voiding what the store holds. */
+    /**
+     * Returns whether a full disk stops the snapshot. The first chunk is exempt: it frees the
+     * replica's old rows.
+     */
     private boolean lacksRoom() {
         return shard.port().diskIsFull()
                 && !cursor().isStart()
                 && !replica.id().equals(GroupId.SYSTEM);
     }
 
-    /** Null where the chunk is of no use here. */
+    /** Returns the writer for a chunk, or null if the chunk is of no use here. */
     private @Nullable SnapshotWriter writerFor(Transfer of, SnapshotChunk chunk) {
         SnapshotCursor from = chunk.span().map(Span::from).orElse(SnapshotCursor.START);
         if (chunk.index() == 0 && from.isStart()) {
@@ -239,7 +243,10 @@ final class IncomingSnapshot {
         }
     }
 
-    /** A file cannot be written. The sender is told, so that another transfer begins at once. */
+    /**
+     * Ends the transfer after a failed write to a file. It tells the sender, so that another
+     * transfer begins at once.
+     */
     private void fail() {
         Transfer of = transfer;
         end();
@@ -248,7 +255,10 @@ final class IncomingSnapshot {
         }
     }
 
-    /** Drops what is not in the store yet; another transfer can go on from there. */
+    /**
+     * Drops the rows that are not in the store yet. Another transfer can continue from the store's
+     * cursor.
+     */
     void end() {
         endWriter();
         transfer = null;

@@ -41,13 +41,13 @@ import org.jspecify.annotations.Nullable;
  * able to serve these keys, or to go on with a snapshot.
  */
 final class Repair {
-    /** A round ends once it has noted so many bytes of changes. */
+    /** A round ends once it has noted this many bytes of changes. */
     static final long NOTED_BYTES_MAX = 4L << 20;
 
-    /** A member that has not answered so many questions in a row has had its turn. */
+    /** A round ends once its member has left this many requests in a row unanswered. */
     private static final int QUESTIONS_MAX = 8;
 
-    /** The pauses between rounds, and between hand-overs, are doubled so many times at most. */
+    /** The pauses between rounds and between hand-overs double at most this many times. */
     private static final int DOUBLINGS_MAX = 4;
 
     private final ShardContext shard;
@@ -62,11 +62,11 @@ final class Repair {
     private long metUntilNanos;
     private int handOvers;
 
-    /** When the replica was last seen to follow, or was found damaged. */
+    /** The time at which the replica was last a follower, or was found damaged. */
     private long leadsSinceNanos;
 
     /**
-     * @param ids of questions, never the same twice
+     * @param ids supplies unique ids for requests
      */
     Repair(ShardContext shard, SnapshotPace pace, HostedReplica replica, LongSupplier ids) {
         this.shard = shard;
@@ -79,7 +79,7 @@ final class Repair {
         this.leadsSinceNanos = shard.nowNanos();
     }
 
-    /** A read has failed; the store may not know yet which keys are damaged. */
+    /** Notes a failed read. The store may not know yet which keys are damaged. */
     void met() {
         metUntilNanos = shard.nowNanos() + timing.leaseNanos();
     }
@@ -138,7 +138,7 @@ final class Repair {
         }
     }
 
-    /** The replica has taken an entry, and the store was given this batch. */
+    /** Notes the batch of an entry that the replica has taken. */
     void onTaken(StoreBatch batch) {
         if (round != null) {
             round.note(batch);
@@ -151,7 +151,7 @@ final class Repair {
         }
     }
 
-    /** What one entry did to the ranges that are left. */
+    /** The effects of one entry on the ranges that are still damaged. */
     private record Change(List<RangeDelete> rangeDeletes, List<StoreWrite> writes) {}
 
     private final class Round {
@@ -167,7 +167,7 @@ final class Repair {
         private int questions;
         private long askAtNanos = shard.nowNanos();
 
-        /** Waits until the replica has taken its LSN. */
+        /** The member's answer, kept until the replica has taken its LSN. */
         private @Nullable RowsFound answer;
 
         Round(NodeId member, Deque<StoreRange> left) {
@@ -260,7 +260,10 @@ final class Repair {
             pace.spend(StoreWrite.sizeBytes(puts), shard.nowNanos());
         }
 
-        /** The pause also lets the store write what it was given, and forget that damage. */
+        /**
+         * Ends the round. The pause before the next one lets the store write the rows and clear
+         * their damage.
+         */
         private void end() {
             round = null;
             int doublings = Math.min(roundsInVain++, DOUBLINGS_MAX);

@@ -25,12 +25,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The damage in the store, as far as it concerns a shard. The store says which keys it cannot read.
- * Each replica that has some of them gets a {@link Repair}, and the shard reads rows for the
- * repairs of other nodes.
+ * Handles the store's damage for one shard. The store reports which keys it cannot read, and each
+ * replica with such keys gets a {@link Repair}. The shard also reads rows for the repairs of other
+ * nodes.
  */
 public final class Repairs {
-    /** So many replicas of a shard fetch rows at a time, and so many reads serve other nodes. */
+    /** The most replicas that fetch rows at a time, and also the most reads for other nodes. */
     static final int FETCHES_MAX = 4;
 
     private final ShardContext shard;
@@ -41,7 +41,7 @@ public final class Repairs {
     private final Map<HostedReplica, Repair> repairs = new LinkedHashMap<>();
     private final List<Runnable> retries = new ArrayList<>();
 
-    /** The damage of which the store was told last that no replica here has any. */
+    /** The last damage that this shard has reported as belonging to none of its replicas. */
     private @Nullable StoreRanges disowned;
 
     private long lookAtNanos;
@@ -63,7 +63,9 @@ public final class Repairs {
         this.lastId = shard.leases().incarnation() << 32;
     }
 
-    /** Whether the replica has keys that the store cannot read, or a read has just failed. */
+    /**
+     * Returns whether the replica has keys that the store cannot read, or a read has just failed.
+     */
     public boolean isDamaged(HostedReplica replica) {
         Repair repair = repairs.isEmpty() ? null : repairs.get(replica);
         return replica.isUsable()
@@ -76,7 +78,7 @@ public final class Repairs {
                 && damage.intersects(StoreKey.allOf(replica.partition().descriptor()));
     }
 
-    /** A read of the replica has failed. */
+    /** Starts or prolongs a repair after a failed read. */
     public void met(HostedReplica replica, String detail) {
         if (replica.isUsable()) {
             repairOf(replica, detail).met();
@@ -92,17 +94,17 @@ public final class Repairs {
                 });
     }
 
-    /** Null where the replica is not being repaired. */
+    /** Returns the replica's repair, or null if it has none. */
     private @Nullable Repair of(HostedReplica replica) {
         return repairs.isEmpty() ? null : repairs.get(replica);
     }
 
-    /** Runs what has met damage once more, after a short while. */
+    /** Retries a read that has met damage, after a short pause. */
     public void retryLater(Runnable again) {
         retries.add(again);
     }
 
-    /** Whether no rows are being fetched. */
+    /** Returns whether no rows are being fetched. */
     boolean isIdle() {
         return repairs.isEmpty() || fetches() == 0;
     }
@@ -154,7 +156,10 @@ public final class Repairs {
         }
     }
 
-    /** A part of a snapshot that has no replica at the moment may get one again. */
+    /**
+     * Returns whether a replica may own damaged keys. An orphan partial snapshot counts, since it
+     * may get a replica again.
+     */
     private boolean mayNeed(StoreRanges damage) {
         return !damage.isEmpty() && (ownership.haveAnyOf(damage) || receiver.hasOrphans());
     }
@@ -176,7 +181,10 @@ public final class Repairs {
 
     // ---- For the repairs of other nodes
 
-    /** Where this replica cannot answer yet it says nothing, and is asked again. */
+    /**
+     * Reads rows for another member. If this replica cannot answer yet it stays silent, and the
+     * member retries.
+     */
     void onRowsWanted(HostedReplica replica, Address from, RowsWanted wanted) {
         if (!replica.isUsable() || reads >= FETCHES_MAX) {
             return;

@@ -5,55 +5,58 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes of rows a second a shard sends beside its clients: as many as leave their writes
- * nearly as fast as they are without a copy.
+ * Adapts the rate at which a shard with clients sends rows, so that their writes stay nearly as
+ * fast as without a snapshot.
  *
- * <p>One write at a time is timed, from its proposal until it is committed. That takes the
- * processors, the disks and the network of this node and of a follower. Each window of writes has a
- * 90th percentile. While no rows leave, the median of these is the usual one: a burst of slow
- * writes does not move it. While rows leave, a window that is slower than that lowers the rate, and
- * any other one raises it by half as much.
+ * <p>One write at a time is timed, from proposal to commit. That time reflects the processors,
+ * disks and network of this node and of a follower. Each window of writes has a 90th percentile.
+ * The median of these percentiles while no rows are sent is the usual latency; a burst of slow
+ * writes does not move it. While rows are sent, a window slower than usual lowers the rate, and any
+ * other window raises it by half as much.
  */
 final class SendingRate {
-    /** Whatever clients see: a copy has to end. */
+    /** The lowest rate, whatever the latency of writes: a snapshot has to finish. */
     static final long BYTES_PER_SECOND_MIN = 1L << 20;
 
     static final long BYTES_PER_SECOND_MAX = SnapshotPace.BYTES_PER_SECOND;
 
-    /** Without a write for so long there is nothing to go by, and the rate is the highest. */
+    /** After this long without a timed write, the highest rate applies. */
     static final long TIMED_NANOS_MAX = 10_000_000_000L;
 
     private static final long NEARLY_MIN = BYTES_PER_SECOND_MIN * 5 / 4;
     private static final int WINDOW_WRITES = 128;
 
-    /** Where writes are few, a window ends with the first one after so long. */
+    /** With few writes, a window ends at the first write after this time. */
     private static final long WINDOW_NANOS = 5_000_000_000L;
 
-    /** So many windows in a row say what is usual. */
+    /** This many undisturbed windows in a row define the usual latency. */
     private static final int USUAL_WINDOWS = 48;
 
-    /** By so much a window may be slower than usual. */
+    /** A window may be this much slower than usual. */
     private static final int TOLERATED_PERCENT = 15;
 
-    /** By what part of itself a slow window lowers the rate. */
+    /** A slow window lowers the rate by the rate divided by this number. */
     private static final int STEP_PART = 8;
 
-    /** For how long rows that have left may be felt. */
+    /** Rows may affect writes for this long after they were sent. */
     private static final long FELT_NANOS = 2_000_000_000L;
 
-    /** After which a write counts as that slow, and another is timed: it may never be committed. */
+    /**
+     * After this time a write counts as that slow and another one is timed, since it may never
+     * commit.
+     */
     private static final long AWAITED_NANOS_MAX = 1_000_000_000L;
 
     private final long[] window = new long[WINDOW_WRITES];
     private int writes;
     private long windowBeganNanos;
 
-    /** The percentiles of the last windows that no copy has disturbed, as a ring. */
+    /** The percentiles of the last windows that no snapshot has disturbed, as a ring. */
     private final long[] undisturbed = new long[USUAL_WINDOWS];
 
     private long undisturbedInARow;
 
-    /** Zero before it is known: every window is slow then. */
+    /** The usual latency. It is zero until it is known, so every window counts as slow. */
     private long usualNanos;
 
     private long bytesPerSecond = BYTES_PER_SECOND_MIN;

@@ -4,15 +4,15 @@ import dev.stator.core.node.context.ShardContext;
 import dev.stator.replication.GroupId;
 
 /**
- * How fast a shard sends and takes the rows of snapshots, all of them together: as fast as it can
- * while it has next to nothing else to do, else at a fixed rate, so that clients come first. A
- * shard without clients keeps to that rate too while one of its senders is busy: else it would take
- * the rate of each of them. What a shard with clients sends keeps to its {@link SendingRate} too.
+ * Limits the rate at which a shard sends and takes the rows of all its snapshots. An idle shard has
+ * no limit. A busy shard keeps to a fixed rate, so that clients come first, and it also sends no
+ * faster than its {@link SendingRate}. An idle shard keeps to the fixed rate too while one of its
+ * senders is busy; otherwise it would take that rate from each of them.
  */
 public final class SnapshotPace {
     static final long BYTES_PER_SECOND = 8L << 20;
 
-    /** A shard is busy from so many requests and committed entries a second on. */
+    /** A shard is busy at this many requests and committed entries a second. */
     static final int BUSY_EVENTS = 50;
 
     static final int PACED_PART = 4;
@@ -45,7 +45,7 @@ public final class SnapshotPace {
         sending.onCommitted(group, lsn, nowNanos);
     }
 
-    /** The shard has worked for a client. */
+    /** Counts a request or a committed entry. */
     public void onTraffic(long nowNanos) {
         if (nowNanos - countedFromNanos >= SECOND_NANOS) {
             countedFromNanos = nowNanos;
@@ -84,14 +84,14 @@ public final class SnapshotPace {
     }
 
     private static long after(long dueNanos, long pauseNanos, long nowNanos) {
-        // A tick comes late, and that is not to add to the pause.
+        // A late tick must not lengthen the pause.
         long earliest = nowNanos - ShardContext.TICK_NANOS;
         return (dueNanos - earliest > 0 ? dueNanos : earliest) + pauseNanos;
     }
 
     /**
-     * How much to read for the next chunk. Beside clients it is less than one tick's worth: each
-     * thread on its way holds requests up for as long as it works on it.
+     * Returns how many bytes to read for the next chunk. A paced chunk is smaller than one tick's
+     * allowance, because each thread that handles it delays requests meanwhile.
      */
     int rowBytes(int chunkBytes, long nowNanos) {
         return isPaced(nowNanos) ? Math.ceilDiv(chunkBytes, PACED_PART) : chunkBytes;
@@ -101,7 +101,7 @@ public final class SnapshotPace {
         return isBusy(nowNanos) || senderBusyUntilNanos - nowNanos > 0;
     }
 
-    /** With clients of its own. */
+    /** Returns whether this shard is busy with its own clients. */
     boolean isBusy(long nowNanos) {
         return busyUntilNanos - nowNanos > 0;
     }

@@ -16,24 +16,32 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
-/** The snapshots that a shard receives, and the parts of them that it has from its last run. */
+/** The snapshots that a shard receives, and the partial snapshots that remain from its last run. */
 public final class SnapshotReceiver {
-    /** Of all snapshots together; further chunks are dropped, and sent again. */
+    /**
+     * The most waiting chunks of all snapshots together. Further chunks are dropped, and their
+     * senders retry.
+     */
     static final int WAITING_CHUNKS_MAX = 64;
 
-    /** For how many stalls' time a part waits for its replica to be asked to join again. */
+    /**
+     * An orphan partial snapshot waits this many times {@code Timing.stallNanos} for its replica to
+     * join again.
+     */
     static final int STALLS_UNTIL_REMOVAL = 4;
 
     private final ShardContext shard;
     private final SnapshotPace pace;
     private final KeyOwnership ownership;
 
-    /** In the order of their turns. */
+    /** The snapshots under way, in the order of their turns. */
     private final SequencedMap<GroupId, IncomingSnapshot> incoming = new LinkedHashMap<>();
 
     private final Map<GroupId, SnapshotCursor> found = new TreeMap<>();
 
-    /** The former replicas whose parts have none now. */
+    /**
+     * The partial snapshots that have no replica, with the descriptors of their former replicas.
+     */
     private final Map<GroupId, ReplicaDescriptor> orphans = new TreeMap<>();
 
     private final long removalAtNanos;
@@ -54,7 +62,7 @@ public final class SnapshotReceiver {
         return ownership;
     }
 
-    /** What the store holds at the start. */
+    /** Finds the partial snapshots among the store's positions at the start. */
     public void start(Map<Long, StorePosition> positions) {
         positions.forEach((group, position) -> {
             SnapshotCursor cursor = SnapshotCursor.at(position);
@@ -65,8 +73,8 @@ public final class SnapshotReceiver {
     }
 
     /**
-     * Takes groups without a replica out of the store. A part of a snapshot stays for a while: a
-     * new member has no log before its first one is whole, and is asked to join again.
+     * Removes groups without a replica from the store. A partial snapshot stays for a while: a new
+     * member has no log until its first snapshot is whole, and its leader will invite it again.
      */
     public void removeUnlessWanted(List<ReplicaDescriptor> former) {
         former.stream()
@@ -77,7 +85,10 @@ public final class SnapshotReceiver {
                 .forEach(ownership::remove);
     }
 
-    /** Another replica is about to delete keys that parts without a replica may have. */
+    /**
+     * Abandons the orphan partial snapshots that overlap a replica which is about to delete its
+     * keys.
+     */
     public void giveUpOrphans(ReplicaDescriptor other) {
         for (ReplicaDescriptor orphan : orphans.values()) {
             if (orphan.tableId() == other.tableId()
@@ -88,14 +99,14 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** The same for the part that a replica without items has, if that reaches a key. */
+    /** Abandons the partial snapshot of a replica without items, if its range contains the key. */
     public void giveUpPart(HostedReplica replica, PlacementKey key) {
         IncomingSnapshot snapshot = incoming.get(replica.id());
         SnapshotCursor cursor =
                 snapshot != null
                         ? snapshot.cursor()
                         : found.getOrDefault(replica.id(), SnapshotCursor.START);
-        // One that has stopped has forgotten its cursor, which the store has not.
+        // A stopped replica has forgotten its cursor, but the store still has it.
         if ((replica.stopped() || !cursor.isStart())
                 && replica.descriptorAt(cursor.state()).range().contains(key)) {
             forget(replica.id());
@@ -103,7 +114,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** Whether the store has a part of a snapshot of a group that has no replica here. */
+    /** Returns whether the store has a partial snapshot of a group that has no replica here. */
     public boolean keepsPartOf(GroupId group) {
         return orphans.containsKey(group);
     }
@@ -112,12 +123,12 @@ public final class SnapshotReceiver {
         return !orphans.isEmpty();
     }
 
-    /** The group has a replica here, whose is what the store has. */
+    /** Records that the group has a replica, which owns any partial snapshot in the store. */
     public void hosts(GroupId group) {
         orphans.remove(group);
     }
 
-    /** An offer or a chunk. */
+    /** Takes an offer or a chunk. */
     void onMessage(HostedReplica replica, Address from, SnapshotMessage message) {
         IncomingSnapshot snapshot = incoming.get(replica.id());
         if (snapshot == null) {
@@ -135,7 +146,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** Whether a chunk may wait that is not the next one of its snapshot. */
+    /** Returns whether there is room for a chunk that has arrived out of order. */
     boolean hasRoom() {
         return waitingChunks() < WAITING_CHUNKS_MAX;
     }
@@ -144,7 +155,7 @@ public final class SnapshotReceiver {
         return incoming.values().stream().mapToInt(IncomingSnapshot::waitingChunks).sum();
     }
 
-    /** A chunk is written, and it is the turn of other snapshots. */
+    /** Counts a written chunk, and gives the other snapshots their turn. */
     void took(GroupId group, long bytes) {
         IncomingSnapshot served = incoming.get(group);
         if (served != null) {
@@ -157,7 +168,7 @@ public final class SnapshotReceiver {
         return takenBytes;
     }
 
-    /** Whether no chunk waits for its time. */
+    /** Returns whether no chunk waits to be written. */
     boolean isIdle() {
         return incoming.isEmpty() || waitingChunks() == 0;
     }
@@ -179,7 +190,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** What the store has of the group is no part of a snapshot any more. */
+    /** Ends the group's snapshot and forgets its cursor. */
     public void forget(GroupId group) {
         found.remove(group);
         IncomingSnapshot snapshot = incoming.remove(group);
@@ -188,7 +199,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** The same for all groups. */
+    /** Ends all snapshots and forgets their cursors. */
     void forgetAll() {
         incoming.values().forEach(IncomingSnapshot::end);
         incoming.clear();

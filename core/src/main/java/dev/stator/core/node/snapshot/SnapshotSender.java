@@ -10,9 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The snapshots that a shard sends, and the views of the store that they are read from. */
+/** The snapshots that a shard sends. */
 public final class SnapshotSender {
-    /** Copies that one shard sends at a time; others wait to be asked for again. */
+    /** The most snapshots that a shard sends at a time. Other groups ask again later. */
     static final int TRANSFERS_MAX = 2;
 
     private final ShardContext shard;
@@ -44,7 +44,7 @@ public final class SnapshotSender {
         return splits;
     }
 
-    /** The follower lacks items, or what the log no longer holds. */
+    /** Offers a snapshot to a follower that lacks its items, or entries that the log has cut. */
     public void offer(HostedReplica replica, NodeId follower) {
         Target target = new Target(replica.id(), follower);
         if (replica.storage().appliedLsn() >= replica.group().snapshotNotBelow(follower)
@@ -59,7 +59,7 @@ public final class SnapshotSender {
         }
     }
 
-    /** An answer of a receiver. */
+    /** Takes a receiver's answer. */
     void onMessage(NodeId from, SnapshotMessage message) {
         SnapshotTransfer transfer = transfers.get(new Target(message.group(), from));
         if (transfer != null) {
@@ -71,7 +71,7 @@ public final class SnapshotSender {
         transfers.remove(new Target(group, follower));
     }
 
-    /** Whether none is being sent. */
+    /** Returns whether no snapshot is being sent. */
     boolean isEmpty() {
         return transfers.isEmpty();
     }
@@ -82,7 +82,7 @@ public final class SnapshotSender {
         }
     }
 
-    /** Closes every view; nothing reads them any more. */
+    /** Ends all transfers and closes every view. No read may be under way. */
     void close() {
         views.closeAll();
         transfers.clear();

@@ -20,22 +20,21 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads a leader's replica piece by piece. Rows come from a view of the store, in key order. When
- * the log has grown by enough above that view a newer one takes its place, and the next pieces are
- * what the entries between the two did to the rows that were read before. So after each piece all
- * rows below the cursor are as they were at one LSN, and a copy that takes an hour needs the log of
- * seconds only.
+ * Reads a leader's replica piece by piece. Rows come from a view of the store, in key order. Once
+ * the log has grown enough above that view, a newer view replaces it, and the next pieces carry the
+ * changes that the entries in between made to the rows already read. So after each piece all rows
+ * below the cursor are as of one LSN, and a snapshot that takes an hour needs only seconds of log.
  */
 final class SnapshotSource {
-    /** The log grows by the bytes of so many chunks before a newer view is taken. */
+    /** A newer view is taken once the log has grown by the size of this many chunks. */
     static final int CHUNKS_PER_VIEW = 16;
 
-    /** Entries are replayed by the shard's own thread. */
+    /** Bounds the time for which replaying entries occupies the shard's thread. */
     private static final int ENTRIES_PER_PIECE_MAX = 256;
 
     private static final byte[] ABOVE_ALL_KEYS = {(byte) 0xFF};
 
-    /** What takes a receiver from one cursor to the next. */
+    /** The changes or rows that take a receiver from one cursor to the next. */
     record Piece(
             SnapshotCursor from,
             SnapshotCursor to,
@@ -54,12 +53,12 @@ final class SnapshotSource {
     private StorePosition viewed;
     private SnapshotCursor cursor = SnapshotCursor.START;
 
-    /** The bytes of the entries above the view, up to an LSN. */
+    /** The size of the entries above the view, up to {@link #countedLsn}. */
     private long grownBytes;
 
     private long countedLsn;
 
-    /** A thread reads the view, which cannot be closed before that is done. */
+    /** Whether another thread is reading the view, which must stay open until it is done. */
     private boolean reading;
 
     private boolean ended;
@@ -74,15 +73,16 @@ final class SnapshotSource {
         this.countedLsn = viewed.appliedLsn();
     }
 
-    /** Of the rows that are read next. */
+    /** Returns the LSN of the view from which the next rows are read. */
     long viewedLsn() {
         return viewed.appliedLsn();
     }
 
     /**
-     * Goes on from what a receiver has, where the log reaches back to that; else from the start.
+     * Continues from the receiver's cursor if the log reaches back to it, and starts over
+     * otherwise.
      *
-     * @return above which LSN the log is needed
+     * @return the LSN above which the log must be kept
      */
     long resume(SnapshotCursor held) {
         if (held.isStart() || held.lsn() < replica.group().baseLsn() || isSplitSince(held)) {
@@ -92,7 +92,10 @@ final class SnapshotSource {
         return held.lsn();
     }
 
-    /** Whether the log has what the receiver lacks, and the view no less than the receiver. */
+    /**
+     * Returns whether the log has the entries that the receiver lacks, and the view is not behind
+     * the receiver.
+     */
     boolean canGoOn() {
         long neededLsn = cursor.isStart() ? viewed.appliedLsn() : cursor.lsn();
         return neededLsn >= replica.group().baseLsn()
@@ -100,7 +103,10 @@ final class SnapshotSource {
                 && !isSplitSince(cursor);
     }
 
-    /** A copy is of one range from its first row to its last. */
+    /**
+     * Returns whether the partition was split since the cursor. A snapshot must cover one unchanged
+     * range.
+     */
     private boolean isSplitSince(SnapshotCursor from) {
         return !from.isStart()
                 && !replica.descriptorAt(from.state()).equals(replica.descriptorAt(viewed.state()));
@@ -110,12 +116,15 @@ final class SnapshotSource {
         return reading;
     }
 
-    /** Whether {@link #readChanges} comes next, and not {@link #readRows}. */
+    /** Returns whether {@link #readChanges} comes next, and not {@link #readRows}. */
     boolean hasChanges() {
         return !cursor.isStart() && cursor.lsn() < viewed.appliedLsn();
     }
 
-    /** Takes a newer view where it is time; rows are to have been read since the last one. */
+    /**
+     * Takes a newer view if the log has grown enough. Call it only after rows were read from the
+     * current one.
+     */
     void followLog() {
         if (!canGoOn()) {
             return;
@@ -159,9 +168,9 @@ final class SnapshotSource {
     }
 
     /**
-     * Neither completion is called once it has ended.
+     * Reads the next rows. Neither completion runs after {@link #end}.
      *
-     * @param fullBytes from which on no row is added
+     * @param fullBytes the size at which a piece is full
      */
     void readRows(int fullBytes, Consumer<Piece> then, Runnable damaged) {
         Deque<StoreRange> left = new ArrayDeque<>();
@@ -213,7 +222,7 @@ final class SnapshotSource {
             then.accept(new Piece(from, cursor, List.of(), rows));
         }
 
-        /** The rows before the damage are sent: the next leader may lack just these. */
+        /** Delivers the rows before the damage, because the next leader may lack exactly these. */
         private void onDamage(String detail) {
             replica.storage().damaged(detail);
             if (!isStillWanted()) {
@@ -226,7 +235,7 @@ final class SnapshotSource {
             }
         }
 
-        /** The reading is over. */
+        /** Ends the read, and returns whether its result is still wanted. */
         private boolean isStillWanted() {
             reading = false;
             if (ended) {
@@ -236,7 +245,7 @@ final class SnapshotSource {
         }
     }
 
-    /** Closes the view, once nobody reads it. */
+    /** Closes the view, at once or when the read under way is done. */
     void end() {
         ended = true;
         if (!reading) {

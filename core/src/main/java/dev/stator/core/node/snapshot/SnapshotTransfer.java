@@ -26,14 +26,16 @@ import org.jspecify.annotations.Nullable;
  * A receiver that gives items up for the snapshot gets no chunk before the sender has read all of
  * its own copy without damage: the receiver's may be the only other one.
  *
- * <p>A few chunks are on their way at a time, and those that are not answered are sent again. The
- * next transfer, of whichever leader, goes on where this one has ended.
+ * <p>A few chunks are under way at a time, and unacknowledged ones are sent again. The next
+ * transfer, from any leader, continues where this one has ended.
  */
 final class SnapshotTransfer {
-    /** Chunks that are sent and not taken. */
+    /** The most chunks that are sent and not yet acknowledged. */
     static final int WINDOW = 4;
 
-    /** Rows that are only read count for this part of their bytes in the shard's pace. */
+    /**
+     * Rows that are only checked count in the shard's pace with their size divided by this number.
+     */
     private static final int CHECKED_PART = 8;
 
     private final ShardContext shard;
@@ -44,15 +46,15 @@ final class SnapshotTransfer {
     private final long id;
 
     /**
-     * Whether the receiver knows cursors. Else all rows come from one view, and without a pause,
-     * since the log above that has to stay.
+     * Whether the feature level allows cursors. If not, all rows come from one view and without a
+     * pause, since the log above that view must be kept.
      */
     private final boolean hasSpans;
 
     private final Deque<SnapshotChunk> unanswered = new ArrayDeque<>();
     private @Nullable SnapshotSource source;
 
-    /** Reads the copy through before anything is sent. */
+    /** Reads the whole replica to check it before anything is sent. */
     private @Nullable SnapshotSource check;
 
     private int nextIndex;
@@ -206,8 +208,8 @@ final class SnapshotTransfer {
         allRead = piece.isLast();
         Optional<LogEntry> end = replica.partition().endOfChanges();
         if (allRead && end.isPresent()) {
-            // The receiver's change log begins behind the snapshot. What a stream tells up to there
-            // must outlast a crash here, after which this replica may never apply it again.
+            // The receiver's change log begins after the snapshot. The stream records up to there
+            // must survive a crash here, after which this replica may never apply them again.
             shard.port().keepInLog(replica.id(), end.get());
             shard.port()
                     .flushLog(() -> {
@@ -253,7 +255,7 @@ final class SnapshotTransfer {
         boolean waits = source == null || !unanswered.isEmpty();
         boolean hasBegun = source != null && (!waits || unanswered.element().index() > 0);
         if (!maySend()
-                || (!hasBegun && !replica.group().needsSnapshot(follower)) // It came too late.
+                || (!hasBegun && !replica.group().needsSnapshot(follower)) // The offer is stale.
                 || (waits && shard.nowNanos() - progressAtNanos >= shard.timing().stallNanos())) {
             end();
             return;
@@ -275,7 +277,7 @@ final class SnapshotTransfer {
         ended = true;
         sender.ended(replica.id(), follower);
         replica.group().snapshotEnds(follower);
-        shard.wake(replica); // Its writers may wait for that.
+        shard.wake(replica); // Writers may be waiting for the end.
         if (source != null) {
             source.end();
         }

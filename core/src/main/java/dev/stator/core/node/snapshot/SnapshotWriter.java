@@ -19,19 +19,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the chunks of a snapshot into the store, one at a time: rows as files that the store
- * ingests, the first rows and all changes as batches.
+ * Writes the chunks of a snapshot to the store, one at a time. Most rows go into files that the
+ * store ingests. The first rows and all changes go as batches.
  *
  * <p>Until the last chunk the group's position in the store is void, so a crash leaves no mixture
  * that looks whole. The void position holds the cursor of what the store has. An ingested file is
- * durable before batches that precede it, so these are flushed first; and it may be durable without
- * the position that follows it, so a writer begins by deleting all above its cursor.
+ * durable before the batches that precede it, so these are flushed first. It may also be durable
+ * without the position that follows it, so a writer begins by deleting everything above its cursor.
  */
 final class SnapshotWriter {
-    /** So many chunks' bytes go as batches: a store is not to be cluttered with small files. */
+    /**
+     * The size of this many chunks goes as batches, so that small snapshots leave no small files.
+     */
     static final int BATCHED_CHUNKS = 16;
 
-    /** A file ends after the bytes of so many chunks. */
+    /** A file ends at the size of this many chunks. */
     static final int FILE_CHUNKS = 128;
 
     private final ShardPort port;
@@ -40,10 +42,10 @@ final class SnapshotWriter {
     private final long chunkBytes;
     private final Runnable failed;
 
-    /** Of what the store was given. */
+    /** The cursor of what the store was given. */
     private SnapshotCursor stored;
 
-    /** The same, with the open file and the chunk that is being written. */
+    /** The cursor that also includes the open file and the chunk being written. */
     private SnapshotCursor taken;
 
     private long takenBytes;
@@ -51,7 +53,10 @@ final class SnapshotWriter {
     private @Nullable OpenFile open;
     private boolean ended;
 
-    /** Its rows are of one range: between two lie those of other groups. */
+    /**
+     * A file being written. Its rows are of one range, because other groups' rows lie between two
+     * ranges.
+     */
     private static final class OpenFile {
         private final IncomingFile file;
         private final StoreRange range;
@@ -65,8 +70,8 @@ final class SnapshotWriter {
     }
 
     /**
-     * @param from what the store has of the snapshot
-     * @param failed called where a file cannot be written; this writer is to be ended then
+     * @param from the cursor of what the store has
+     * @param failed runs if a file cannot be written; the caller must then end this writer
      */
     SnapshotWriter(
             ShardContext shard,
@@ -93,8 +98,10 @@ final class SnapshotWriter {
     }
 
     /**
-     * @param then called, perhaps at once, when the next chunk may come; after the last one, when
-     *     the snapshot is on disk. Not once this writer has ended
+     * Writes a chunk.
+     *
+     * @param then runs, perhaps at once, when the next chunk may come; after the last chunk, when
+     *     the snapshot is on disk. It does not run after {@link #end}
      */
     void write(SnapshotChunk chunk, Runnable then) {
         Optional<StoreRange> ofFile = rangeOfFile(chunk);
@@ -111,11 +118,13 @@ final class SnapshotWriter {
         }
     }
 
-    /** Empty where the chunk goes as a batch. */
+    /**
+     * Returns the range of the file that takes the chunk, or empty if the chunk goes as a batch.
+     */
     private Optional<StoreRange> rangeOfFile(SnapshotChunk chunk) {
         List<StoreWrite> rows = chunk.writes();
         if (chunk.last()
-                || chunk.span().isEmpty() // A wait for the store would make it begin anew.
+                || chunk.span().isEmpty() // Without cursors, a wait would restart it.
                 || !chunk.hasRows()
                 || rows.isEmpty()
                 || takenBytes < BATCHED_CHUNKS * chunkBytes) {
@@ -135,7 +144,7 @@ final class SnapshotWriter {
             return;
         }
         store(chunk.to(), chunk.span().map(Span::rangeDeletes).orElse(List.of()), chunk.writes());
-        // The leader keeps its log for a cursor until rows behind the next one are taken.
+        // The leader keeps the log for these changes only until later rows are acknowledged.
         needsFlush |= !chunk.hasRows();
         then.run();
     }
@@ -179,7 +188,10 @@ final class SnapshotWriter {
         port.applyToStore(new StoreBatch(group, at.appliedLsn(), at.state(), own, deletes));
     }
 
-    /** A store counts, and may keep, the whole array of a value: that would be its message. */
+    /**
+     * Copies a value out of its message. The store counts, and may keep, the whole array behind a
+     * value.
+     */
     static StoreWrite withOwnArray(StoreWrite write) {
         return write instanceof StoreWrite.Put put
                 ? new StoreWrite.Put(put.key(), put.value().toArray())
@@ -199,9 +211,9 @@ final class SnapshotWriter {
     }
 
     /**
-     * Gives nothing to the store any more.
+     * Ends the writer, and discards its open file.
      *
-     * @return what the store has of the snapshot
+     * @return the cursor of what the store has
      */
     SnapshotCursor end() {
         ended = true;

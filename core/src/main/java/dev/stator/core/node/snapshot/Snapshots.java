@@ -9,7 +9,7 @@ import dev.stator.core.wire.SnapshotMessage;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** The copies of replicas and of damaged ranges that a shard sends and receives, at one pace. */
+/** The snapshots and repairs that a shard sends and receives, at one shared pace. */
 public record Snapshots(
         SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace pace, Repairs repairs) {
 
@@ -26,7 +26,9 @@ public record Snapshots(
     }
 
     /**
-     * @param replica of the message's group, where the shard has one
+     * Dispatches a message.
+     *
+     * @param replica the shard's replica of the message's group, or null
      */
     public void onMessage(
             @Nullable HostedReplica replica, Address from, SnapshotMessage message, long nowNanos) {
@@ -52,12 +54,12 @@ public record Snapshots(
         repairs.onTick(replicas);
     }
 
-    /** Whether nothing waits for time to pass. */
+    /** Returns whether no snapshot or repair needs a tick. */
     public boolean isIdle() {
         return sender.isEmpty() && receiver.isIdle() && repairs.isIdle();
     }
 
-    /** Nothing reads or writes for them any more. */
+    /** Ends all snapshots. No read or write for them may be under way. */
     public void close() {
         sender.close();
         receiver.forgetAll();

@@ -27,28 +27,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which replica of a shard has which keys of the store.
+ * Tracks which replica of a shard owns which keys of the store.
  *
- * <p>A node may have a replica of a child while that of its parent has not come to the split, or
- * never will: it gets a snapshot, or goes. So the ranges that replicas began with overlap. The keys
- * that they hold never do:
+ * <p>A node may have a child's replica while the parent's replica has not reached the split, or
+ * never will, because it gets a snapshot or is dropped. So the ranges that replicas began with may
+ * overlap. The keys that they hold never overlap:
  *
  * <ul>
  *   <li>A replica takes no snapshot while another one holds its first key.
- *   <li>It takes none from before a split whose child has a replica here.
- *   <li>It deletes what it began with, less what others hold or will delete themselves.
+ *   <li>It takes no snapshot from before a split whose child has a replica here.
+ *   <li>It deletes its original range, except for what other replicas hold or will delete
+ *       themselves.
  * </ul>
  *
- * A replica that is dropped counts until its tombstone is durable.
+ * <p>A dropped replica counts until its tombstone is durable.
  */
 public final class KeyOwnership {
     private final ShardPort port;
     private final SplitHost host;
 
-    /** By the first keys of the replicas. The order of the outer map has no effect. */
+    /**
+     * The replicas of each table, by their first keys. The order of the outer map has no effect.
+     */
     private final Map<Long, NavigableMap<PlacementKey, HostedReplica>> tables = new HashMap<>();
 
-    /** Groups whose first record is on its way to the WAL. Never iterated. */
+    /** The groups whose first record is on its way to the WAL. It is never iterated. */
     private final Set<GroupId> unlogged = new HashSet<>();
 
     /** The children whose first batch is on its way to the store. It is never iterated. */
@@ -65,7 +68,10 @@ public final class KeyOwnership {
                 .put(origin.range().from(), replica);
     }
 
-    /** Until {@link #logged} the replica gets no rows: a start would not know whose they are. */
+    /**
+     * Keeps rows from a replica until {@link #logged}, because a restart would not know their
+     * owner.
+     */
     public void awaitsLog(GroupId group) {
         unlogged.add(group);
     }
@@ -100,7 +106,7 @@ public final class KeyOwnership {
         filling.remove(child);
     }
 
-    /** Takes a replica that was dropped out of the store. */
+    /** Releases the keys of a dropped replica, and deletes them from the store. */
     public void remove(HostedReplica replica) {
         ReplicaDescriptor origin = replica.descriptor();
         NavigableMap<PlacementKey, HostedReplica> table = of(origin);
@@ -111,7 +117,7 @@ public final class KeyOwnership {
         remove(origin);
     }
 
-    /** Takes what a former replica has left out of the store. */
+    /** Deletes the rows and the position of a former replica from the store. */
     public void remove(ReplicaDescriptor origin) {
         List<RangeDelete> gone = vacate(origin).stream().map(RangeDelete::new).toList();
         HostedReplica present = of(origin).get(origin.range().from());
@@ -127,13 +133,14 @@ public final class KeyOwnership {
         return tables.getOrDefault(origin.tableId(), new TreeMap<>());
     }
 
-    /** Whether no other replica holds the first key of this one, nor is about to give it. */
+    /** Returns whether no other replica holds this one's first key, and no split is filling it. */
     public boolean isFree(HostedReplica replica) {
         return !filling.containsKey(replica) && !awaitsSplit(replica.descriptor());
     }
 
     /**
-     * Whether a replica here holds the first key of a child, and so has yet to come to its split.
+     * Returns whether a replica here holds a child's first key, and so has yet to apply the child's
+     * split.
      */
     public boolean awaitsSplit(ReplicaDescriptor child) {
         PlacementKey from = child.range().from();
@@ -149,7 +156,7 @@ public final class KeyOwnership {
         return replica.storage().hasItems() || filling.containsKey(replica);
     }
 
-    /** Whether a replica may take a snapshot of the partition in this state. */
+    /** Returns whether a replica may take a snapshot of the partition in this state. */
     public boolean admits(HostedReplica replica, byte[] state) {
         KeyRange range = replica.descriptorAt(state).range();
         PlacementKey next = of(replica.descriptor()).higherKey(range.from());
@@ -157,8 +164,8 @@ public final class KeyOwnership {
     }
 
     /**
-     * The ranges of the store that a replica is about to delete, in their order. Parts of snapshots
-     * that others have there are given up.
+     * Returns the ranges of the store that a replica is about to delete, in key order. Other
+     * groups' partial snapshots in these ranges are abandoned.
      */
     public List<StoreRange> vacate(ReplicaDescriptor origin) {
         host.giveUpOrphans(origin);
@@ -169,7 +176,7 @@ public final class KeyOwnership {
         for (HostedReplica before :
                 of(origin).headMap(range.from(), false).descendingMap().values()) {
             if (holdsKeys(before)) {
-                break; // No part reaches over keys that are held.
+                break; // No partial snapshot reaches over keys that a replica holds.
             }
             host.giveUpPart(before, range.from());
         }
@@ -216,7 +223,10 @@ public final class KeyOwnership {
         return ranges;
     }
 
-    /** A replica without items may have a part of a snapshot anywhere in its first range. */
+    /**
+     * Returns the keys that a replica may have. Without items, it may have a partial snapshot
+     * anywhere in its original range.
+     */
     private List<StoreRange> keysOf(HostedReplica replica) {
         return StoreKey.allOf(
                 replica.storage().hasItems()
@@ -224,14 +234,14 @@ public final class KeyOwnership {
                         : replica.descriptor());
     }
 
-    /** Whether any of the keys may belong to a replica of this shard. */
+    /** Returns whether any of the keys may belong to a replica of this shard. */
     public boolean haveAnyOf(StoreRanges keys) {
         return tables.values().stream()
                 .flatMap(table -> table.values().stream())
                 .anyMatch(replica -> keys.intersects(keysOf(replica)));
     }
 
-    /** Makes the position of a group void, which gives up any part of a snapshot. */
+    /** Voids the position of a group, which abandons any partial snapshot. */
     public void markVoid(GroupId group) {
         Invariants.check(
                 host.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies the splits that a shard's replicas find committed, and brings the children into being.
+ * Applies the committed splits of a shard's replicas, and creates the children.
  *
  * <pre>
  *  the entry is committed ──► the child has a replica ──► that is in the WAL ──► one batch for both
@@ -29,14 +29,17 @@ import java.util.function.UnaryOperator;
  *   later entry yet)          items)                                            has it: the child is whole
  * </pre>
  *
- * A child begins as a member without items, whether its parent makes it here or another member asks
- * for it first; so what it has promised meanwhile stands. The split is to it a snapshot that needs
- * no copy. A crash before the store is flushed leaves it without items again, and the parent
- * applies the entry once more. Where the parent never applies it, the child gets a snapshot from
- * its leader.
+ * A child begins as a member without items, whether its parent creates it or another member invites
+ * it first. So the promises that it makes meanwhile stay valid. For the child the split is a
+ * snapshot that needs no copy. A crash before the store is flushed leaves it without items again,
+ * and the parent applies the entry once more. If the parent never applies it, the child gets a
+ * snapshot from its leader.
  */
 public final class SplitApplier {
-    /** The next split waits for a flush of this one; the child's election is not to. */
+    /**
+     * The delay before the store is flushed. The next split needs that flush, but it must not slow
+     * the child's election.
+     */
     private static final long FLUSH_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ShardContext shard;
@@ -45,7 +48,7 @@ public final class SplitApplier {
     private boolean wantsFlush;
     private long flushAtNanos;
 
-    /** Committed entries that are not applied yet; the first one is a split. */
+    /** The committed entries that each parent has not applied yet. The first one is a split. */
     private final Map<HostedReplica, Deque<LogEntry>> held = new LinkedHashMap<>();
 
     public SplitApplier(ShardContext shard, KeyOwnership ownership, SplitHost host) {
@@ -54,7 +57,9 @@ public final class SplitApplier {
         this.host = host;
     }
 
-    /** Whether the committed entry is applied later, from here. */
+    /**
+     * Returns whether the entry is a split or waits behind one. This class then applies it later.
+     */
     public boolean holdsBack(HostedReplica parent, LogEntry entry) {
         boolean holds = isSplit(entry) || (!held.isEmpty() && held.containsKey(parent));
         if (holds) {
@@ -67,7 +72,7 @@ public final class SplitApplier {
         return entry.kind() == LogEntry.Kind.COMMAND && CommandCodec.isSplit(entry.payload());
     }
 
-    /** To be called between events. */
+    /** Applies the held entries that can be applied. It is called between events. */
     public void advance() {
         if (!held.isEmpty()) {
             List.copyOf(held.keySet()).forEach(this::advance);
@@ -99,11 +104,14 @@ public final class SplitApplier {
                     ? Optional.of((Command.SplitOff) CommandCodec.decode(entry.payload()))
                     : Optional.empty();
         } catch (MalformedEncodingException e) {
-            return Optional.empty(); // The replica finds that it cannot apply it.
+            return Optional.empty(); // Applying the entry then stops the replica.
         }
     }
 
-    /** Returns false while the WAL lacks the child: a start would not know whose its items are. */
+    /**
+     * Applies a split. Returns false while the WAL lacks the child, because a restart would not
+     * know the owner of its items.
+     */
     private boolean split(HostedReplica parent, LogEntry entry, Command.SplitOff split) {
         ReplicaDescriptor origin = parent.descriptor();
         ReplicaDescriptor descriptor =
@@ -143,22 +151,25 @@ public final class SplitApplier {
         return true;
     }
 
-    /** The store has applied a group's log up to the LSN; returns whether that made it whole. */
+    /** Takes the store's progress with a group, and returns whether it has made a child whole. */
     public boolean onApplied(HostedReplica child, long lsn) {
         StoreBatch first = ownership.endFilling(child, lsn);
         return first != null && child.storage().install(lsn, first.state());
     }
 
     /**
-     * Whether the child of a replica's last split may be in one store only, while the log still has
-     * the split. Then the parent sends no snapshot: its receiver would count as a second store of
-     * keys that it lacks, and the log that has them would be cut.
+     * Returns whether the child of the replica's last split may be in one store only, while the log
+     * still has the split. The parent then sends no snapshot: the receiver would count as a second
+     * store of keys that it lacks, and the log that has them would be cut.
      */
     public boolean awaitsSecondStore(HostedReplica parent) {
         return uncutChild(parent).isPresent();
     }
 
-    /** The same where a snapshot is needed: the child keeps no log for a member that is away. */
+    /**
+     * Returns {@link #awaitsSecondStore} for a parent that needs to send a snapshot. It also makes
+     * the child cut the log that it keeps for a member that is down.
+     */
     public boolean holdsSnapshotBack(HostedReplica parent) {
         Optional<HostedReplica> child = uncutChild(parent);
         child.ifPresent(uncut -> uncut.leaveBehind(shard.nowNanos()));
@@ -175,7 +186,7 @@ public final class SplitApplier {
                                 .filter(child -> child.group().baseLsn() <= last.lsn()));
     }
 
-    /** The replica gives its items up, or stops. */
+    /** Abandons the splits of a replica that stops or gives up its items. */
     public void forget(HostedReplica replica) {
         held.remove(replica);
         ownership.abandonFilling(replica);

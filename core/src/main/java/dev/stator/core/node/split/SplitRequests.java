@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The splits that auto-admin has asked the leaders of a shard for, until their logs decide. */
+/**
+ * Holds auto-admin's requests for splits, and drives each leader's {@code SplitProposer} until the
+ * log has decided.
+ */
 public final class SplitRequests {
-    /** Of entries that a member lacks; with more, writes would wait for it in vain. */
+    /** The most entries that a member may lack. With more, writes would wait for it in vain. */
     private static final long LAG_ENTRIES_MAX = 2_048;
 
-    /** The same for change records that an index has not taken. */
+    /** The most bytes of change records that an index may lack, for the same reason. */
     private static final long LAG_BYTES_MAX = 1L << 20;
 
     private final ShardContext shard;
@@ -38,7 +41,7 @@ public final class SplitRequests {
         }
     }
 
-    /** To be called between events. */
+    /** Advances every request. It is called between events. */
     public void advance() {
         if (!requests.isEmpty()) {
             requests.values().removeIf(Request::advance);
@@ -56,7 +59,7 @@ public final class SplitRequests {
             this.asked = asked;
         }
 
-        /** Returns whether it is over. */
+        /** Returns whether the request is finished. */
         boolean advance() {
             if (!replica.isUsable() || !replica.leads()) {
                 return true;
