@@ -116,7 +116,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
             shards.add(new ShardRunner(this, shardSetup(i), loop));
         }
         files.lastGroupLost()
-                .ifPresent(last -> shards.forEach(shard -> shard.logged().logsLostUpTo(new GroupId(last))));
+                .ifPresent(last ->
+                        shards.forEach(shard -> shard.logged().logsLostUpTo(new GroupId(last))));
         boolean hasReplacedDisk = files.lastGroupLost().isPresent();
         this.stores = NodeStorage.Stores.open(plan, files, LOG);
         this.storage = new NodeStorage(plan, files, stores, shards, this::fail, LOG);

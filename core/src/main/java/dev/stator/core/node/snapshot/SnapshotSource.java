@@ -73,11 +73,6 @@ final class SnapshotSource {
         this.countedLsn = viewed.appliedLsn();
     }
 
-    /** Returns the LSN of the view from which the next rows are read. */
-    long viewedLsn() {
-        return viewed.appliedLsn();
-    }
-
     /**
      * Continues from the receiver's cursor if the log reaches back to it, and starts over
      * otherwise.
