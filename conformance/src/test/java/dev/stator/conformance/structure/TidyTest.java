@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Sizes and names. The lists of exemptions only shrink; each entry says why. */
 class TidyTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final int FILE_LINES_MAX = 800;
+    private static final int CORE_AND_SERVER_FILE_LINES_MAX = 720;
     private static final int METHOD_LINES_MAX = 70;
     private static final int LINE_LENGTH_MAX = 120;
 
@@ -35,11 +37,17 @@ class TidyTest {
         List<String> tooLong = new ArrayList<>();
         for (Path file : sources()) {
             int lines = lines(file).size();
-            if (lines > FILE_LINES_MAX && !LONG_FILES.containsKey(name(file))) {
-                tooLong.add(lines + " " + file);
+            if (lines > linesMax(file) && !LONG_FILES.containsKey(name(file))) {
+                tooLong.add(lines + " of at most " + linesMax(file) + ": " + file);
             }
         }
-        assertThat(tooLong).as("files above " + FILE_LINES_MAX + " lines").isEmpty();
+        assertThat(tooLong).as("files with too many lines").isEmpty();
+    }
+
+    private static int linesMax(Path file) {
+        return file.startsWith(ROOT.resolve("core")) || file.startsWith(ROOT.resolve("server"))
+                ? CORE_AND_SERVER_FILE_LINES_MAX
+                : FILE_LINES_MAX;
     }
 
     @Test
@@ -160,8 +168,7 @@ class TidyTest {
     }
 
     private static List<Path> sources() {
-        Path root = Path.of("").toAbsolutePath().getParent();
-        try (Stream<Path> files = Files.walk(root)) {
+        try (Stream<Path> files = Files.walk(ROOT)) {
             return files.filter(file -> file.toString().endsWith(".java"))
                     .filter(file -> !file.toString().contains("/target/"))
                     .sorted()
