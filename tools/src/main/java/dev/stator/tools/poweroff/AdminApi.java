@@ -61,6 +61,20 @@ record AdminApi(NodeClient node) {
                 : Optional.of(String.join("; ", health.forPeople().lines().toList()));
     }
 
+    /** Fails if the table has no replica left, which no wait would mend. */
+    void checkReplicasExist() throws FindingException, IOException, InterruptedException {
+        List<GroupPage.Replica> replicas =
+                groups().stream()
+                        .flatMap(page -> page.groups().stream())
+                        .filter(group -> group.table().equals(Table.NAME))
+                        .flatMap(group -> group.members().stream())
+                        .toList();
+        if (!replicas.isEmpty()
+                && replicas.stream().allMatch(replica -> replica.state().equals("MISSING"))) {
+            throw new FindingException("every node has lost all its replicas of the table");
+        }
+    }
+
     private List<GroupPage> groups() throws IOException, InterruptedException {
         List<GroupPage> pages = new ArrayList<>();
         for (Optional<String> after = Optional.of("0");

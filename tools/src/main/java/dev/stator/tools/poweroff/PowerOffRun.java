@@ -155,10 +155,13 @@ public final class PowerOffRun {
             cluster.await(
                     node.name() + " acknowledges no writes",
                     node,
-                    _ ->
-                            progress.of(node.number()) >= target.getValue()
-                                    ? Optional.empty()
-                                    : Optional.of("see " + node.name() + ".log"));
+                    client -> {
+                        if (progress.of(node.number()) >= target.getValue()) {
+                            return Optional.empty();
+                        }
+                        new AdminApi(client).checkReplicasExist();
+                        return Optional.of("see " + node.name() + ".log");
+                    });
         }
     }
 
