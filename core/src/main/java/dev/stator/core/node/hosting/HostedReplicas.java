@@ -202,15 +202,16 @@ public final class HostedReplicas {
     public void hostChild(ReplicaDescriptor descriptor, long lsn) {
         GroupId group = descriptor.group();
         NodeId self = shard.address().node();
-        if (hosts(group)
-                || !tombstones.mayBegin(group)
-                || descriptor.members().stream().noneMatch(m -> m.node().equals(self))) {
+        if (hosts(group) || descriptor.members().stream().noneMatch(m -> m.node().equals(self))) {
             return;
         }
         // If the parent was refilled after the loss and has not reached the split, then the lost
         // disk had no replica of the child, and no promise is forgotten.
         if (logged.mayHaveLostLogOf(group) && !ownership.awaitsSplit(descriptor)) {
-            join(descriptor);
+            join(descriptor); // Also over the tombstone of a join that a restart has interrupted.
+            return;
+        }
+        if (!tombstones.mayBegin(group)) {
             return;
         }
         HostedReplica child = HostedReplica.child(shard, host, descriptor, lsn);

@@ -269,6 +269,19 @@ class TombstonesTest extends ShardFixture {
         assertThat(shard.tombstones()).isEmpty();
     }
 
+    /** Its leader knows it as a first member, and so never invites it to join. */
+    @Test
+    void aChildWhoseLogWasLostJoinsAgainAfterARestart() {
+        var nothing = Optional.of(ReplicaRecord.Left.NOTHING);
+        shard.logged().logsLostUpTo(GROUP);
+        recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), nothing));
+        shard.start(Map.of(), 0);
+
+        deliver(B, new SplitMessage.HostChild(replica(A, B, C), 4));
+
+        assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+    }
+
     @Test
     void aChildWhoseLogWasLostBeginsNoNewOne() {
         shard.logged().logsLostUpTo(GROUP);
