@@ -98,7 +98,7 @@ public final class ClusterFormation {
             Endpoint address = addresses.get(name);
             if (address
                     != null) { // The host name is resolved each time, because its DNS record may be
-                               // new.
+                // new.
                 sender.send(name, address.resolve(), hello.encode());
             }
         }

@@ -464,7 +464,7 @@ final class NodeProcess implements RunningServer {
             } catch (
                     Exception
                             e) { // AutoCloseable declares Exception. The remaining parts are closed
-                                 // all the same.
+                // all the same.
                 LOG.warn("a part did not close in good order: {}", e.toString());
             }
         }

@@ -51,7 +51,7 @@ record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements
                     call,
                     knows -> {
                         if (knows) { // This callback runs inside the router, which must not be
-                                     // re-entered.
+                            // re-entered.
                             call.eventLoop().execute(() -> routers.handle(call));
                         } else {
                             call.fail(NOT_READY);

@@ -316,9 +316,8 @@ public final class HostedReplica
     public void send(NodeId to, GroupMessage message) {
         if (message instanceof GroupMessage.Inquiry
                 && Invitations.isOfChild(group.configuration())) {
-            unanswered(
-                    to); // The member's parent may never reach the split, and the child may need
-                         // its vote.
+            unanswered(to); // The member's parent may never reach the split, and the child may need
+            // its vote.
         }
         shard.send(shard.storageOf(to), new Message.Replication(descriptor.group(), message));
     }
