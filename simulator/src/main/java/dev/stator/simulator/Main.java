@@ -1,5 +1,6 @@
 package dev.stator.simulator;
 
+import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.plant.PlantedBug;
@@ -9,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -125,6 +127,12 @@ public final class Main implements Callable<Integer> {
     private @Nullable Integer partitions;
 
     @Option(
+            names = "--upgrade-from",
+            paramLabel = "LEVEL",
+            description = "Every history is an upgrade from this released feature level, 1 or 8.")
+    private @Nullable Integer upgradeFrom;
+
+    @Option(
             names = "--jobs",
             paramLabel = "N",
             description = "Histories at a time, of --seeds and --minutes; one by default.")
@@ -206,7 +214,21 @@ public final class Main implements Callable<Integer> {
                     "--seconds and --strikes must not be negative, --clients and --jobs at least"
                             + " 1.");
         }
-        return new RunOptions(seconds, clients, faultKinds(), strikes, bug, size());
+        return new RunOptions(seconds, clients, faultKinds(), strikes, bug, size(), upgradeFrom());
+    }
+
+    private OptionalInt upgradeFrom() {
+        if (upgradeFrom == null) {
+            return OptionalInt.empty();
+        }
+        if (!Versions.RELEASED.contains(upgradeFrom)) {
+            throw wrong(
+                    "--upgrade-from must be one of the released levels " + Versions.RELEASED + ".");
+        }
+        if (nodes != null) {
+            throw wrong("--upgrade-from and --nodes do not go together.");
+        }
+        return OptionalInt.of(upgradeFrom);
     }
 
     private Optional<ClusterSize> size() {
@@ -348,6 +370,7 @@ public final class Main implements Callable<Integer> {
         if (options.clients() != RunOptions.DEFAULT.clients()) {
             text.append(" --clients ").append(options.clients());
         }
+        options.upgradeFrom().ifPresent(level -> text.append(" --upgrade-from ").append(level));
         options.size()
                 .ifPresent(size ->
                         text.append(

@@ -4,6 +4,7 @@ import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * What a history is made of, besides its seed.
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param faults the kinds that may come
  * @param strikesMax faults at most, to make a history shorter that fails
  * @param size empty where the seed draws a small cluster
+ * @param upgradeFrom the released level that the cluster begins at; empty where the seed decides
  */
 public record RunOptions(
         int faultSeconds,
@@ -20,12 +22,19 @@ public record RunOptions(
         List<Fault> faults,
         long strikesMax,
         PlantedBug bug,
-        Optional<ClusterSize> size) {
+        Optional<ClusterSize> size,
+        OptionalInt upgradeFrom) {
     public static final long ALL_STRIKES = Long.MAX_VALUE;
 
     public static final RunOptions DEFAULT =
             new RunOptions(
-                    20, 8, List.of(Fault.values()), ALL_STRIKES, PlantedBug.NONE, Optional.empty());
+                    20,
+                    8,
+                    List.of(Fault.values()),
+                    ALL_STRIKES,
+                    PlantedBug.NONE,
+                    Optional.empty(),
+                    OptionalInt.empty());
 
     public RunOptions {
         faults = List.copyOf(faults);
@@ -35,22 +44,24 @@ public record RunOptions(
     }
 
     public RunOptions withBug(PlantedBug planted) {
-        return new RunOptions(faultSeconds, clients, faults, strikesMax, planted, size);
+        return new RunOptions(
+                faultSeconds, clients, faults, strikesMax, planted, size, upgradeFrom);
     }
 
     public RunOptions withSize(ClusterSize large) {
-        return new RunOptions(faultSeconds, clients, faults, strikesMax, bug, Optional.of(large));
+        return new RunOptions(
+                faultSeconds, clients, faults, strikesMax, bug, Optional.of(large), upgradeFrom);
     }
 
     public RunOptions withFaults(List<Fault> kinds) {
-        return new RunOptions(faultSeconds, clients, kinds, strikesMax, bug, size);
+        return new RunOptions(faultSeconds, clients, kinds, strikesMax, bug, size, upgradeFrom);
     }
 
     public RunOptions withStrikes(long most) {
-        return new RunOptions(faultSeconds, clients, faults, most, bug, size);
+        return new RunOptions(faultSeconds, clients, faults, most, bug, size, upgradeFrom);
     }
 
     public RunOptions withFaultSeconds(int most) {
-        return new RunOptions(most, clients, faults, strikesMax, bug, size);
+        return new RunOptions(most, clients, faults, strikesMax, bug, size, upgradeFrom);
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.simulator;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Timing;
@@ -14,6 +15,7 @@ import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.UsualConditions;
+import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
@@ -38,7 +40,7 @@ import java.util.function.BooleanSupplier;
  *
  * <pre>
  * START   machines are started, and tables come into being
- * FAULTS  clients use the tables while the nemesis strikes
+ * FAULTS  clients use the tables while the nemesis strikes; some clusters are upgraded meanwhile
  * CALM    no more faults; clients go on; after a while nothing may fail any more
  * QUIET   clients stop; every replica catches up
  * CHECK   everything is read once more, and all checkers have their say
@@ -70,9 +72,6 @@ public final class SimulationRun {
     private static final int INDEXED_PARTITIONS_MAX = 20;
     private static final int EXPIRING_PARTITIONS_MAX = 14;
 
-    /** The feature level reaches the highest about when the faults stop. */
-    private static final int LEVEL_STEPS = 6;
-
     /** Where shards of streams must end. */
     private static final long SHARD_MILLIS = 3_000;
 
@@ -86,6 +85,11 @@ public final class SimulationRun {
     private final Workload workload;
     private final Nemesis nemesis;
     private final Optional<LargeCluster> large;
+    private final Optional<RollingUpgrade> upgrade;
+
+    /** The feature level that the cluster begins at. */
+    private final int firstLevel;
+
     private final boolean indexed;
     private final boolean streamed;
     private final boolean moving;
@@ -123,6 +127,7 @@ public final class SimulationRun {
                 options.bug() == PlantedBug.NONE ? swarm.expiring() : options.bug().needsExpiry();
         boolean mustRoll = options.bug().needsRollOver();
         this.rolling = streamed && (swarm.rolling() || mustRoll);
+        this.firstLevel = drawFirstLevel();
         UsualConditions usual = conditions(options.bug(), swarm.usual(), swarm.backlogs());
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(
@@ -130,24 +135,39 @@ public final class SimulationRun {
                                 .map(ClusterSize::nodes)
                                 .orElse(moving ? FOUNDERS_WHERE_REPLICAS_MOVE : FOUNDERS),
                         moving ? LATECOMERS : 0,
-                        swarm.specialized() && options.bug() == PlantedBug.NONE,
+                        swarm.specialized()
+                                && options.bug() == PlantedBug.NONE
+                                && firstLevel >= FeatureLevel.NODES_JOIN,
                         swarm.shards(),
                         Timing.DEFAULT,
                         mustRoll ? usual.withShardMillis(SHARD_MILLIS) : usual,
                         options.bug());
         this.cluster =
                 new SimulatedCluster(simulation, setup, watching.watch(checkers, simulation::stop));
-        if (options.bug() == PlantedBug.NONE
-                ? swarm.climbing()
-                : options.bug() == PlantedBug.RUN_AHEAD_OF_LEVEL) {
-            cluster.versions()
-                    .climb(simulation, START_NANOS + options.faultSeconds() * SECOND / LEVEL_STEPS);
-            checkers.levels().beginAt(cluster.versions().offered());
-        }
+        this.upgrade =
+                firstLevel < FeatureLevel.HIGHEST
+                        ? Optional.of(
+                                new RollingUpgrade(cluster, firstLevel, checkers.violations()))
+                        : Optional.empty();
+        upgrade.ifPresent(_ -> checkers.levels().watchUpgrade(cluster, firstLevel));
         this.workload = new Workload(cluster, checkers);
         this.nemesis = new Nemesis(cluster, swarm, options.strikesMax());
         this.large =
                 options.size().map(size -> new LargeCluster(size, cluster, checkers.violations()));
+    }
+
+    private int drawFirstLevel() {
+        boolean isUpgrade =
+                options.bug() == PlantedBug.NONE ? swarm.upgraded() : options.bug().needsUpgrade();
+        if (!isUpgrade && options.upgradeFrom().isEmpty()) {
+            return FeatureLevel.HIGHEST;
+        }
+        int drawn = Versions.RELEASED.get(simulation.split().nextInt(Versions.RELEASED.size()));
+        return options.upgradeFrom().orElse(drawn);
+    }
+
+    int firstLevel() {
+        return firstLevel;
     }
 
     /** Splits leave less room for the faults by which other mistakes show. */
@@ -188,10 +208,12 @@ public final class SimulationRun {
             large.ifPresent(LargeCluster::loseNode);
         }
         nemesis.start(bulkGroups());
+        upgrade.ifPresent(RollingUpgrade::start);
         simulation.runFor(options.faultSeconds() * SECOND);
 
         simulation.note("faults stop");
         nemesis.stop();
+        upgrade.ifPresent(RollingUpgrade::finish);
 
         checkers.progress().calm();
         checkers.expiries().calm();
@@ -204,6 +226,7 @@ public final class SimulationRun {
         if (!simulation.stopped()) {
             checkers.progress().checkServed(cluster, groups());
         }
+        upgrade.ifPresent(RollingUpgrade::checkRisen);
         workload.stop();
         cluster.splitUpTo(0); // Those that are under way go on.
 
@@ -222,7 +245,9 @@ public final class SimulationRun {
     }
 
     private void addTables() {
-        if (streamed) {
+        if (streamed && firstLevel < FeatureLevel.STREAMS) {
+            workload.addStreamsAfterUpgrade();
+        } else if (streamed) {
             workload.addStreams();
         }
         workload.createTable("accounts", false);

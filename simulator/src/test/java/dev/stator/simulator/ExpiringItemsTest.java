@@ -6,6 +6,7 @@ import dev.stator.simulator.check.ExpiryChecker;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,7 +24,8 @@ class ExpiringItemsTest {
         "KEEP_OLD_EXPIRIES, 53, still has"
     })
     void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String finding) {
-        RunOptions options = new RunOptions(0, 1, List.of(), 0, bug, Optional.empty());
+        RunOptions options =
+                new RunOptions(0, 1, List.of(), 0, bug, Optional.empty(), OptionalInt.empty());
         Optional<Verdict> caught =
                 new SeedSweep(options, 1, true, verdict -> {})
                         .run(firstSeed, firstSeed + SEEDS_MAX - 1, () -> true);

@@ -47,6 +47,10 @@ class PlantedBugTest {
                     PlantedBug.SKIP_INDEX_CHANGE,
                     "feeds",
                     PlantedBug.RUN_AHEAD_OF_LEVEL,
+                    "feature level",
+                    PlantedBug.SEND_TO_OLDER_NODE,
+                    "feature level",
+                    PlantedBug.RAISE_LEVEL_ALONE,
                     "feature level");
 
     /** Each begins with a seed that shows the mistake, and is short until histories change. */

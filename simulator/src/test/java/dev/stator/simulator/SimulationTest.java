@@ -2,11 +2,13 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -60,6 +62,19 @@ class SimulationTest {
     void seedsThatFoundABugPass(long seed) {
         assertThat(seed).as("run by the other test").isGreaterThan(SEEDS);
         passes(run(seed, RunOptions.DEFAULT));
+    }
+
+    @Test
+    void theSeedsOfTheBuildUpgradeFromEveryRelease() {
+        assertThat(
+                        LongStream.rangeClosed(1, SEEDS)
+                                .mapToObj(seed ->
+                                        new SimulationRun(
+                                                        seed,
+                                                        RunOptions.DEFAULT,
+                                                        new Trace(0, _ -> {}))
+                                                .firstLevel()))
+                .containsAll(Versions.RELEASED);
     }
 
     @Test

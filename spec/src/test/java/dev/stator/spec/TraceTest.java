@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,8 @@ class TraceTest {
                         FAULTS,
                         RunOptions.ALL_STRIKES,
                         bug,
-                        Optional.empty());
+                        Optional.empty(),
+                        OptionalInt.empty());
         List<ProtocolRecorder> recorders = new ArrayList<>();
         new SimulationRun(
                         seed,

@@ -204,7 +204,7 @@ public final class Checkers implements ClusterObserver {
 
     @Override
     public void sent(Envelope envelope) {
-        levels.sent(envelope.message());
+        levels.sent(envelope);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.format.Command;
-import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
@@ -9,28 +8,29 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.AdminMessage;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.IndexMessage;
-import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.SnapshotCursor;
-import dev.stator.core.wire.SnapshotMessage;
-import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
-import dev.stator.replication.GroupRecord;
-import dev.stator.replication.LogEntry;
 import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.Versions;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that nothing is written or sent of a feature level that is not in force, and that the
- * transport takes no message for older than it is. What is in force it reads from the system
- * group's log. The levels stand here once more, as numbers: released versions have fixed them.
+ * Checks an upgrade. No node is sent a message that its version cannot read. Nothing is written or
+ * sent above the level in force, which the checker reads from the system group. The level rises
+ * only when every node runs a version that knows it.
+ *
+ * <p>In every history it also checks that no message claims an earlier release than reads it.
  */
 public final class LevelChecker implements ShardWatch {
     static final String NAME = "feature level";
@@ -38,108 +38,82 @@ public final class LevelChecker implements ShardWatch {
     private final Violations violations;
     private int inForce = FeatureLevel.HIGHEST;
 
+    /** Null unless the history is an upgrade. */
+    private @Nullable SimulatedCluster upgraded;
+
     LevelChecker(Violations violations) {
         this.violations = violations;
     }
 
-    /** The cluster begins below the highest level. */
-    public void beginAt(int level) {
+    /** The cluster begins with the release of this level. */
+    public void watchUpgrade(SimulatedCluster cluster, int level) {
+        upgraded = cluster;
         inForce = level;
     }
 
-    void sent(Message message) {
-        int guarded = guardedLevel(message);
-        int level = Math.max(guarded, triedLevel(message));
-        check(guarded, message);
-        if (level > 1 && level > FeatureLevel.of(message)) {
-            violations.add(NAME, "nodes below level %d are sent %s".formatted(level, message));
+    void sent(Envelope envelope) {
+        Message message = envelope.message();
+        int needed = ReleasedMessages.levelOf(message);
+        if (needed == FeatureLevel.FIRST) {
+            return;
+        }
+        int stated = FeatureLevel.of(message);
+        for (int release : Versions.RELEASED) {
+            if (stated <= release && release < needed) {
+                violations.add(
+                        NAME,
+                        "level %d cannot read this message of level %d: %s"
+                                .formatted(release, stated, message));
+            }
+        }
+        if (upgraded != null) {
+            checkReceiver(upgraded, envelope, needed);
+            if (!isSentAtAnyLevel(message)) {
+                check(needed, message);
+            }
         }
     }
 
-    /** Of messages that nobody sends before their level is in force. */
-    private static int guardedLevel(Message message) {
-        return switch (message) {
-            case Message.PartitionCall call when call.hasDeadline() -> 9;
-            case AdminMessage.AdminAnswer(var _, AdminMessage.AdminResponse.NamedStream _),
-                    AdminMessage.AdminAnswer(var _, AdminMessage.AdminResponse.Tags _) ->
-                    9;
-            case SnapshotMessage.RowsWanted _, SnapshotMessage.RowsFound _ -> 9;
-            case IndexMessage.AskLog _,
-                    IndexMessage.LogTold _,
-                    IndexMessage.ListEntries _,
-                    IndexMessage.EntriesListed _ ->
-                    8;
-            case Message.DiskFull _ -> 9;
-            case MetadataMessage.GroupsEnded _, MetadataMessage.PushSplits _ -> 7;
-            case SplitMessage _, MetadataMessage.PushPieces _, SnapshotMessage.SenderBusy _ -> 6;
-            case Message.PartitionAnswer(var _, PartitionResponse.Moved _) -> 6;
-            case SnapshotMessage.SnapshotOffer _,
-                    SnapshotMessage.SnapshotWanted _,
-                    MetadataMessage.AskUsage _,
-                    MetadataMessage.UsageTold _ ->
-                    5;
-            case SnapshotMessage.SnapshotChunk chunk when chunk.span().isPresent() -> 5;
-            case IndexMessage.EndStreamShard _ -> 4;
-            case Message.Replication(var _, GroupMessage.LogStart _) -> 4;
-            case MembershipMessage _ -> 3;
-            default -> 1;
-        };
+    private void checkReceiver(SimulatedCluster cluster, Envelope envelope, int needed) {
+        SimulatedNode receiver = cluster.node(envelope.to().node());
+        int known = cluster.versions().offeredBy(receiver);
+        if (needed > known
+                && !envelope.from().node().equals(receiver.id())
+                && !cluster.versions().isHeldBack(envelope)) {
+            violations.add(
+                    NAME,
+                    "%s runs the version of level %d, and is sent %s"
+                            .formatted(receiver.name(), known, envelope.message()));
+        }
     }
 
-    /** Of those that are sent at any level, and that the transport holds back from older nodes. */
-    private static int triedLevel(Message message) {
+    /**
+     * Returns whether the sender leaves it to the transport to keep the message from older nodes,
+     * and copes with that. Every other message must wait until its level is in force.
+     */
+    private static boolean isSentAtAnyLevel(Message message) {
         return switch (message) {
-            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.AboutStreamResource _) ->
-                    9;
-            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.ToEachNode _),
-                    AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.NoteEvent _) ->
-                    9;
-            case MetadataMessage.FindGroup _,
+            case AdminMessage.AdminCall _,
+                    AdminMessage.AdminAnswer(var _, AdminResponse.ReplicaCounts _),
+                    AdminMessage.AdminAnswer(var _, AdminResponse.Replicas _),
+                    MetadataMessage.FindGroup _,
                     MetadataMessage.GroupFound _,
                     MetadataMessage.CompareRoutes _,
                     MetadataMessage.RoutesCompared _,
-                    SnapshotMessage.SnapshotRefused _ ->
-                    6;
-            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.DescribeStreamShards _) ->
-                    6;
-            case AdminMessage.AdminCall(var _, AdminMessage.AdminRequest.ReplaceNode _) -> 5;
-            case Message.Replication(var _, GroupMessage.HandedOver _) -> 5;
-            case MetadataMessage.PushNodes _, MetadataMessage.ProgressTold _ -> 4;
-            case Message.Replication(var _, GroupMessage.Unfilled _) -> 4;
-            case Message.PartitionAnswer(var _, PartitionResponse.StreamShardEnded _) -> 4;
-            case Message.Replication(var _, GroupMessage.Removed _) -> 3;
-            case Message.Replication(var _, GroupMessage.Left _) -> 3;
-            case Message.PartitionCall(var _, var _, PartitionRequest.ReadChanges _, var _) -> 2;
-            default -> 1;
+                    MetadataMessage.PushNodes _,
+                    MetadataMessage.ProgressTold _,
+                    Message.Replication(var _, GroupMessage.HandedOver _),
+                    Message.Replication(var _, GroupMessage.Unfilled _) ->
+                    true;
+            default -> false;
         };
     }
 
     @Override
     public void written(GroupId group, ReplicaRecord record) {
-        if (inForce == FeatureLevel.HIGHEST) {
-            return;
+        if (inForce < FeatureLevel.HIGHEST) {
+            check(StoredLevels.ofRecord(record), record);
         }
-        switch (record) {
-            case ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ -> check(7, record);
-            case ReplicaRecord.Progress(GroupRecord.Appended(var entries)) ->
-                    entries.forEach(this::written);
-            case ReplicaRecord.Progress _, ReplicaRecord.Hosted _, ReplicaRecord.Dropped _ -> {}
-        }
-    }
-
-    private void written(LogEntry entry) {
-        if (entry.kind() == LogEntry.Kind.COMMAND) {
-            Command command = CommandCodec.decode(entry.payload());
-            check(levelOf(command), command);
-        }
-    }
-
-    private static int levelOf(Command command) {
-        return switch (command) {
-            case Command.RecordsInLog _ -> 8;
-            case Command.SplitOff _, Command.SplitDeclined _ -> 6;
-            default -> 1;
-        };
     }
 
     @Override
@@ -147,8 +121,12 @@ public final class LevelChecker implements ShardWatch {
         if (inForce == FeatureLevel.HIGHEST) {
             return;
         }
-        if (!SnapshotCursor.at(new StorePosition(batch.appliedLsn(), batch.state())).isStart()) {
+        StorePosition position = new StorePosition(batch.appliedLsn(), batch.state());
+        if (!SnapshotCursor.at(position).isStart()) {
             check(5, "the cursor of a snapshot");
+        } else if (!position.isVoid() && batch.state().length > 0) {
+            PartitionState state = PartitionState.decode(batch.state());
+            check(StoredLevels.ofState(state), state);
         }
         if (batch.groupId() == GroupId.SYSTEM.value()) {
             for (StoreWrite write : batch.writes()) {
@@ -160,11 +138,29 @@ public final class LevelChecker implements ShardWatch {
     }
 
     private void stored(Item ofSystem) {
-        if (ofSystem.get("Level") instanceof AttributeValue.N level) {
-            inForce = Math.max(inForce, Integer.parseInt(level.value().toString()));
-        } else if (ofSystem.get("Pages") != null
-                || new AttributeValue.S("part").equals(ofSystem.get("pk"))) {
-            check(6, ofSystem);
+        OptionalInt needed = StoredLevels.ofSystemItem(ofSystem);
+        if (needed.isEmpty()) {
+            violations.add(NAME, "StoredLevels states no level for " + ofSystem);
+        } else if (ofSystem.get("Level") instanceof AttributeValue.N level) {
+            risen(Integer.parseInt(level.value().toString()));
+        } else {
+            check(needed.getAsInt(), ofSystem);
+        }
+    }
+
+    private void risen(int level) {
+        if (level <= inForce || upgraded == null) {
+            return;
+        }
+        inForce = level;
+        Versions versions = upgraded.versions();
+        for (SimulatedNode node : versions.members()) {
+            if (versions.offeredBy(node) < level) {
+                violations.add(
+                        NAME,
+                        "level %d comes into force before %s is upgraded"
+                                .formatted(level, node.name()));
+            }
         }
     }
 

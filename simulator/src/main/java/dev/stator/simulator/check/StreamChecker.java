@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Holds what the streams of tables tell of each item against what was committed: each change once,
  * in its order, with the item as it was and as it became, and nothing where nothing changed. The
- * maps are never iterated.
+ * maps are never iterated in an order that matters.
  */
 public final class StreamChecker implements CommittedWrites {
     private static final String NAME = "streams";
@@ -28,6 +28,9 @@ public final class StreamChecker implements CommittedWrites {
 
     /** How many of these changes the stream has told. */
     private final Map<ByteBuffer, Integer> told = new HashMap<>();
+
+    /** How many changes each item had when streams were enabled late; these need not be told. */
+    private final Map<ByteBuffer, Integer> earlierChanges = new HashMap<>();
 
     private long records;
 
@@ -61,14 +64,31 @@ public final class StreamChecker implements CommittedWrites {
         }
     }
 
+    /** The streams of tables that were in use already tell every change from now on. */
+    public void enabledLate() {
+        images.forEach((key, known) -> earlierChanges.put(key, known.size() - 1));
+    }
+
+    /** Returns how many changes precede the first record of an item. */
+    private int untold(ByteBuffer key, Image was, Image is) {
+        List<Image> known = images.getOrDefault(key, NEVER_WRITTEN);
+        int changes = Math.min(earlierChanges.getOrDefault(key, 0), known.size() - 2);
+        while (changes > 0
+                && !(known.get(changes).equals(was) && known.get(changes + 1).equals(is))) {
+            changes--;
+        }
+        return Math.max(changes, 0);
+    }
+
     /** The next record of an item, from the beginning of its stream. */
     public void told(byte[] storeKey, Optional<Item> before, Optional<Item> after) {
         records++;
         ByteBuffer key = ByteBuffer.wrap(storeKey);
-        int number = told.merge(key, 1, Integer::sum);
         List<Image> known = images.getOrDefault(key, NEVER_WRITTEN);
         Image was = Image.of(before);
         Image is = Image.of(after);
+        told.computeIfAbsent(key, _ -> untold(key, was, is));
+        int number = told.merge(key, 1, Integer::sum);
         if (number >= known.size()) {
             violations.add(NAME, "a change is told that never was: from " + was + " to " + is);
         } else if (!known.get(number - 1).equals(was) || !known.get(number).equals(is)) {
@@ -84,7 +104,7 @@ public final class StreamChecker implements CommittedWrites {
         ByteBuffer key = ByteBuffer.wrap(storeKey);
         List<Image> known = images.getOrDefault(key, NEVER_WRITTEN);
         int changes = known.size() - 1;
-        int tellings = told.getOrDefault(key, 0);
+        int tellings = told.getOrDefault(key, earlierChanges.getOrDefault(key, 0));
         if (tellings < changes) {
             violations.add(
                     NAME,

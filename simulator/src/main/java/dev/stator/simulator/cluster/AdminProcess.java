@@ -65,12 +65,12 @@ final class AdminProcess {
 
         @Override
         public int offeredLevel() {
-            return process.node().cluster().versions().offered();
+            return process.node().cluster().versions().offeredTo(process.node());
         }
 
         @Override
         public void levelInForce(int level) {
-            process.node().cluster().versions().tell(level);
+            process.node().cluster().versions().tell(process.node(), level);
         }
 
         /** Some machines are full, nearly full or busy, by their identities. */

@@ -69,7 +69,10 @@ final class RouterProcess {
 
     private void send(Envelope envelope) {
         SimulatedCluster cluster = process.node().cluster();
-        cluster.network().send(FeatureLevel.ofRouter(envelope, cluster.versions().told()));
+        cluster.network()
+                .send(
+                        FeatureLevel.ofRouter(
+                                envelope, cluster.versions().inForceAt(process.node())));
     }
 
     void start() {

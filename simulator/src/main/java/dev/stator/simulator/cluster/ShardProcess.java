@@ -547,10 +547,14 @@ final class ShardProcess implements ShardPort {
 
     @Override
     public int featureLevel() {
-        SimulatedCluster cluster = process.node().cluster();
-        return process.node().bug() == PlantedBug.RUN_AHEAD_OF_LEVEL
-                ? cluster.versions().told() + 1
-                : Math.min(cluster.setup().usual().snapshotLevel(), cluster.versions().told());
+        SimulatedNode node = process.node();
+        Versions versions = node.cluster().versions();
+        if (!versions.isUpgrade()) {
+            return node.cluster().setup().usual().snapshotLevel();
+        }
+        return node.bug() == PlantedBug.RUN_AHEAD_OF_LEVEL
+                ? versions.offeredBy(node)
+                : versions.inForceAt(node);
     }
 
     @Override

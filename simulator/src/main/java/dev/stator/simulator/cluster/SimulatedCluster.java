@@ -101,7 +101,7 @@ public final class SimulatedCluster {
     private final ClusterObserver observer;
     private final TableNews tableNews = new TableNews();
     private final ShardFocus.Leaders leaders = new ShardFocus.Leaders();
-    private final Versions versions = new Versions();
+    private final Versions versions = new Versions(this);
     private final MessageWatch watch;
     private final NodeList founders;
     private int partitionsMax;
@@ -211,6 +211,7 @@ public final class SimulatedCluster {
             nodes.put(node.id(), node);
             listed = List.copyOf(nodes.sequencedValues());
             simulation.happened(RareEvent.NODE_JOINED);
+            versions.install(node);
             node.know(known);
             node.start();
         }
@@ -376,13 +377,14 @@ public final class SimulatedCluster {
         @Override
         public boolean takes(Envelope envelope) {
             observer.sent(envelope);
-            boolean takes =
-                    versions.isUnderstood(envelope.message())
-                            || envelope.from().node().equals(envelope.to().node());
-            if (!takes && envelope.from().role() == Address.Role.ROUTER) {
+            if (!versions.isHeldBack(envelope)) {
+                return true;
+            }
+            simulation.happened(RareEvent.MESSAGE_KEPT_FROM_OLDER);
+            if (envelope.from().role() == Address.Role.ROUTER) {
                 simulation.after(0, () -> notUnderstood(envelope));
             }
-            return takes;
+            return false;
         }
 
         @Override
@@ -417,6 +419,7 @@ public final class SimulatedCluster {
     private void deliver(Envelope envelope, RunHistory sender) {
         simulation.trace().fold(simulation.nowNanos());
         simulation.trace().fold(envelope.message().getClass().getName().hashCode());
+        versions.arrives(envelope);
         boolean delivered = node(envelope.to().node()).deliver(envelope, sender);
         if (delivered) {
             watch.delivered(node(envelope.from().node()), envelope.message());

@@ -1,54 +1,129 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.core.wire.Message;
-import dev.stator.simulator.engine.Simulation;
+import dev.stator.core.wire.NodeList;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.plant.PlantedBug;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
- * The feature level that all nodes offer, and the one that they know to be in force. Both are the
- * highest unless a history begins with older nodes.
+ * The feature level that each node offers, and the one that it knows to be in force. Both are the
+ * highest unless the history is an upgrade.
+ *
+ * <p>An older version is the present code that offers a released level, as a node with {@code
+ * featureLevel} in its configuration does. The maps are never iterated.
  */
 public final class Versions {
-    /** The lowest at which clients and operators of the simulation can do their work. */
-    public static final int OLDEST = FeatureLevel.NODES_JOIN;
+    /** The levels of the releases from which a cluster can be upgraded. */
+    public static final List<Integer> RELEASED = List.of(1, 8);
 
-    private int offered = FeatureLevel.HIGHEST;
-    private int told = FeatureLevel.HIGHEST;
+    private final SimulatedCluster cluster;
 
-    Versions() {}
+    /** For each node that began with the older version, the number of its last start with it. */
+    private final Map<NodeId, Long> lastOldStarts = new HashMap<>();
+
+    private final Map<NodeId, Integer> inForce = new HashMap<>();
+    private int released = FeatureLevel.HIGHEST;
+
+    Versions(SimulatedCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Gives all founders the release of this level. Must be called before any node starts. */
+    public void beginAt(int level) {
+        released = level;
+        cluster.nodes().forEach(node -> lastOldStarts.put(node.id(), Long.MAX_VALUE));
+    }
+
+    boolean isUpgrade() {
+        return released < FeatureLevel.HIGHEST;
+    }
+
+    /** Replaces the node's program. The newest version runs from the node's next start on. */
+    public void install(SimulatedNode node) {
+        lastOldStarts.computeIfPresent(node.id(), (_, last) -> Math.min(last, node.starts()));
+    }
+
+    /** Returns the level of the version that the node runs, or ran last. */
+    public int offeredBy(SimulatedNode node) {
+        return isUpgrade() && node.starts() <= lastOldStarts.getOrDefault(node.id(), -1L)
+                ? released
+                : FeatureLevel.HIGHEST;
+    }
 
     /**
-     * To be called before any node starts: all are of the oldest level, and get the next one after
-     * each step.
+     * Returns the level to which auto-admin on this node may raise the cluster. As in the server, a
+     * node that cannot be reached counts as the first level.
      */
-    public void climb(Simulation simulation, long stepNanos) {
-        offered = OLDEST;
-        told = OLDEST;
-        for (int step = 1; OLDEST + step <= FeatureLevel.HIGHEST; step++) {
-            simulation.after(
-                    step * stepNanos,
-                    () -> {
-                        offered++;
-                        simulation.note("all nodes offer feature level " + offered);
-                    });
+    int offeredTo(SimulatedNode admin) {
+        int level = offeredBy(admin);
+        if (!isUpgrade() || admin.bug() == PlantedBug.RAISE_LEVEL_ALONE) {
+            return level;
+        }
+        for (ClusterNode place : admin.known().nodes()) {
+            SimulatedNode other = cluster.node(place.node());
+            boolean isConnected =
+                    other.isUp()
+                            && cluster.network().reaches(admin.id(), other.id())
+                            && cluster.network().reaches(other.id(), admin.id());
+            level = Math.min(level, isConnected ? offeredBy(other) : FeatureLevel.FIRST);
+        }
+        return level;
+    }
+
+    /** Returns the nodes of the cluster by the newest list that any node has. */
+    public List<SimulatedNode> members() {
+        NodeList newest =
+                cluster.nodes().stream()
+                        .map(SimulatedNode::known)
+                        .max(Comparator.comparingLong(NodeList::version))
+                        .orElseThrow();
+        return newest.nodes().stream().map(place -> cluster.node(place.node())).toList();
+    }
+
+    /** Returns the highest level that the node has heard to be in force. */
+    public int inForceAt(SimulatedNode node) {
+        return isUpgrade() ? inForce.getOrDefault(node.id(), released) : released;
+    }
+
+    /** Returns whether every node knows that this level, or a higher one, is in force. */
+    public boolean isInForce(int level) {
+        return cluster.nodes().stream().allMatch(node -> inForceAt(node) >= level);
+    }
+
+    void tell(SimulatedNode node, int level) {
+        if (level > inForceAt(node)) {
+            inForce.put(node.id(), level);
+            cluster.simulation()
+                    .note(node.name() + " learns that feature level " + level + " is in force");
         }
     }
 
-    public int offered() {
-        return offered;
+    /** A connection tells the sender's level in force before it carries the sender's message. */
+    void arrives(Envelope envelope) {
+        if (isUpgrade()) {
+            SimulatedNode receiver = cluster.node(envelope.to().node());
+            if (receiver.isUp()) {
+                tell(receiver, inForceAt(cluster.node(envelope.from().node())));
+            }
+        }
     }
 
-    /** In force, as auto-admin has said. */
-    int told() {
-        return told;
-    }
-
-    void tell(int level) {
-        told = Math.max(told, level);
-    }
-
-    /** As the transport of the server decides it. */
-    boolean isUnderstood(Message message) {
-        return offered == FeatureLevel.HIGHEST || FeatureLevel.of(message) <= offered;
+    /** Returns whether the sender's transport keeps the message back, by the server's rule. */
+    public boolean isHeldBack(Envelope envelope) {
+        if (!isUpgrade() || envelope.from().node().equals(envelope.to().node())) {
+            return false;
+        }
+        SimulatedNode sender = cluster.node(envelope.from().node());
+        return sender.bug() != PlantedBug.SEND_TO_OLDER_NODE
+                && FeatureLevel.isHeldBack(
+                        envelope.message(),
+                        offeredBy(sender),
+                        offeredBy(cluster.node(envelope.to().node())));
     }
 }

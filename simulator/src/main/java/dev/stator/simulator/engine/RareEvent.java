@@ -121,6 +121,14 @@ public enum RareEvent {
     ROUTER_TOLD_OF_SPLIT("a router hears of a split from a replica of the parent"),
     SNAPSHOT_REFUSED("a snapshot is refused, as parent and child would overlap on a node"),
 
+    // Upgrades
+    UPGRADED_FROM_FIRST_LEVEL("a cluster of the first feature level comes to the highest"),
+    UPGRADED_FROM_LATER_LEVEL("a cluster of a later released level comes to the highest"),
+    LEVEL_RISEN_AMONG_FAULTS(
+            "the feature level of an upgraded cluster rises before the faults stop"),
+    MESSAGE_KEPT_FROM_OLDER("a transport keeps a message from a node of an older version"),
+    FEATURE_REFUSED("a request is refused because its feature level is not in force"),
+
     // Requests
     WRITES_TO_ONE_KEY("a write comes to an item while another write to it is under way"),
     CONDITION_FAILED("a condition does not hold"),

@@ -1,5 +1,6 @@
 package dev.stator.simulator.fault;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -172,17 +173,21 @@ final class Machines {
         if (stores.othersHaveDamage()) {
             return; // The victim may have the last sound copy of something.
         }
+        // The first level can neither replace nor remove a lost node, so it could never rise.
+        if (!cluster.versions().isInForce(FeatureLevel.DISKS_REPLACED)) {
+            if (random.nextBoolean()) {
+                stores.damageVictim();
+            } else {
+                loseStore();
+            }
+            return;
+        }
         switch (random.nextInt(12)) {
             case 0, 1 -> damageLog();
             case 2, 3 -> stores.damageVictim();
             case 4 -> emptyDirectory();
             case 5, 6 -> putCopyBack();
-            case 7 -> {
-                simulation.note("the store of " + victim.name() + " is lost");
-                victim.crash(SimulatedNode.Crash.PROCESS);
-                victim.loseStore();
-                restartLater(victim);
-            }
+            case 7 -> loseStore();
             case 8, 9 -> stores.damageTwo();
             default -> {
                 if (stores.damageTwo()) {
@@ -191,6 +196,13 @@ final class Machines {
                 }
             }
         }
+    }
+
+    private void loseStore() {
+        simulation.note("the store of " + victim.name() + " is lost");
+        victim.crash(SimulatedNode.Crash.PROCESS);
+        victim.loseStore();
+        restartLater(victim);
     }
 
     private void emptyDirectory() {

@@ -66,7 +66,7 @@ final class StoreDamage {
     boolean damageTwo() {
         List<ReplicaStatus> groups = new ArrayList<>(victim.replicas());
         if (cluster.setup().usual().snapshotLevel() < FeatureLevel.REPAIRS
-                || cluster.versions().offered() < FeatureLevel.REPAIRS
+                || !cluster.versions().isInForce(FeatureLevel.REPAIRS)
                 || groups.isEmpty()
                 || hasDamage(victim)) {
             return false;

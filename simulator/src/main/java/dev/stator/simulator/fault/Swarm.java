@@ -32,7 +32,7 @@ import java.util.SplittableRandom;
  * @param specialized whether each node has one role only
  * @param backlogs whether members that lag catch up from files
  * @param expiring whether there is a table whose items expire
- * @param climbing whether the cluster begins at an old feature level, which rises among the faults
+ * @param upgraded whether the cluster begins with a released version and is upgraded node by node
  */
 public record Swarm(
         List<Fault> lots,
@@ -49,7 +49,7 @@ public record Swarm(
         UsualConditions usual,
         boolean backlogs,
         boolean expiring,
-        boolean climbing) {
+        boolean upgraded) {
     private static final long MILLIS = 1_000_000;
     private static final int WEIGHT_MAX = 4;
 
@@ -71,7 +71,7 @@ public record Swarm(
     private static final int SPLITTING_ONE_IN = 3;
     private static final int BACKLOGS_ONE_IN = 3;
     private static final int EXPIRING_ONE_IN = 4;
-    private static final int CLIMBING_ONE_IN = 3;
+    private static final int UPGRADED_ONE_IN = 3;
     private static final int SPLIT_WINDOWS = 4;
     private static final int SPLIT_WINDOW_MILLIS = 300;
     private static final int SMALL_LIMITS_ONE_IN = 3;
@@ -157,7 +157,7 @@ public record Swarm(
                 usual,
                 backlogs,
                 expiring,
-                climbing);
+                upgraded);
     }
 
     /** The same without the rare kinds, which leave less room for those that show a planted bug. */
@@ -227,7 +227,7 @@ public record Swarm(
                 varied(usual, random),
                 random.nextInt(BACKLOGS_ONE_IN) == 0,
                 random.nextInt(EXPIRING_ONE_IN) == 0,
-                random.nextInt(CLIMBING_ONE_IN) == 0);
+                random.nextInt(UPGRADED_ONE_IN) == 0);
     }
 
     /**

@@ -55,7 +55,9 @@ public enum PlantedBug {
     REPEAT_RECORDS_AT_SPLIT("the last records before a split are in the shards after it, too"),
     EXPIRE_RENEWED_ITEM("an item that was found to have expired is deleted though it was renewed"),
     FORGET_FOUND_EXPIRIES("items that are older than the table's time to live never expire"),
-    RUN_AHEAD_OF_LEVEL("shards write and send what the next feature level brings"),
+    RUN_AHEAD_OF_LEVEL("upgraded shards use the newest feature level before it is in force"),
+    SEND_TO_OLDER_NODE("the transport sends every message, whatever the receiver's version"),
+    RAISE_LEVEL_ALONE("auto-admin raises the feature level as soon as its own node is upgraded"),
     KEEP_OLD_EXPIRIES(
             "a write that moves an item's time leaves the old one in the order of expiry");
 
@@ -105,6 +107,13 @@ public enum PlantedBug {
     /** Whether the mistake shows only in global indexes. */
     public boolean needsIndexes() {
         return this == SKIP_SWEEP || this == SKIP_INDEX_CHANGE || this == RUN_AHEAD_OF_LEVEL;
+    }
+
+    /** Whether the mistake shows only while a cluster is upgraded. */
+    public boolean needsUpgrade() {
+        return this == RUN_AHEAD_OF_LEVEL
+                || this == SEND_TO_OLDER_NODE
+                || this == RAISE_LEVEL_ALONE;
     }
 
     /** Whether the mistake shows only where items expire. */

@@ -114,7 +114,7 @@ final class TableClient {
         long calledNanos = now();
         connection.send(
                 "create table",
-                TableCreation.request(TABLE, random.nextBoolean(), workload.streamed()),
+                TableCreation.request(TABLE, random.nextBoolean(), workload.createsStreams()),
                 end -> {
                     if (end instanceof Connection.End.Refused(ApiError error)
                             && (free || !(error instanceof ApiError.ResourceInUse))) {

@@ -102,13 +102,22 @@ final class TableCreation {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty());
+        return update(name, disabled);
+    }
+
+    /** Enables the stream of a table. */
+    static ApiRequest withStream(String name) {
+        return update(name, WITH_STREAM);
+    }
+
+    private static ApiRequest update(String name, TableOptions options) {
         return new UpdateTableRequest(
                 name,
                 Optional.empty(),
                 Optional.empty(),
                 ThroughputSettings.NONE,
                 Optional.empty(),
-                disabled,
+                options,
                 List.of(),
                 List.of());
     }

@@ -66,6 +66,7 @@ public final class Workload {
     private final Map<String, SimulatedTable> byName = new HashMap<>();
 
     private Optional<ExpiringTable> expiring = Optional.empty();
+    private Optional<LateStreams> lateStreams = Optional.empty();
     private long lastToken;
     private long lastNumber;
     private boolean running;
@@ -80,11 +81,13 @@ public final class Workload {
 
     /** Asks for a table; {@link #tablesReady} says when it is there. */
     public void createTable(String name, boolean sorted) {
+        lateStreams.ifPresent(late -> late.add(name));
         create(name, TableCreation.request(name, sorted, streamed));
     }
 
     /** Asks for a table with a sort key and so many partitions. */
     public void createWideTable(String name, int partitions) {
+        lateStreams.ifPresent(late -> late.add(name));
         create(name, TableCreation.wide(name, partitions, streamed));
     }
 
@@ -93,8 +96,19 @@ public final class Workload {
         streamed = true;
     }
 
+    /** The same where the feature level has no streams yet: they are enabled once it has risen. */
+    public void addStreamsAfterUpgrade() {
+        lateStreams = Optional.of(new LateStreams(this));
+    }
+
+    /** Whether tables have streams, or are going to. */
     boolean streamed() {
-        return streamed;
+        return streamed || lateStreams.isPresent();
+    }
+
+    /** Whether a table that is created now gets a stream. */
+    boolean createsStreams() {
+        return streamed || lateStreams.filter(LateStreams::areEnabled).isPresent();
     }
 
     /** Reads all streams, now that all is quiet. */
@@ -108,7 +122,7 @@ public final class Workload {
     /** Reads all streams while clients write, until that is to be finished. */
     public StreamReading followStreams() {
         StreamReading reading = new StreamReading(this);
-        reading.start();
+        lateStreams.ifPresentOrElse(late -> late.whenEnabled(reading::start), reading::start);
         return reading;
     }
 
@@ -242,6 +256,7 @@ public final class Workload {
             client.start();
         }
         tableClient.start();
+        lateStreams.ifPresent(LateStreams::start);
         bulkClients.forEach(BulkClient::start);
         transactionClients.forEach(TransactionClient::start);
         indexClients.forEach(IndexClient::start);
@@ -270,6 +285,7 @@ public final class Workload {
                 && transactionClients.stream().noneMatch(TransactionClient::isBusy)
                 && indexClients.stream().noneMatch(IndexClient::isBusy)
                 && expiring.filter(ExpiringTable::isBusy).isEmpty()
+                && lateStreams.map(LateStreams::areEnabled).orElse(true)
                 && !tableClient.isBusy();
     }
 

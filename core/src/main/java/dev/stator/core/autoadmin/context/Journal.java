@@ -5,6 +5,7 @@ import dev.stator.core.autoadmin.records.EventList;
 import dev.stator.core.autoadmin.records.TaskQueue;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.ClusterEvent;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,9 @@ public final class Journal {
 
     /** The text of an event that a node has sent is cut at this length. */
     private static final int TEXT_LENGTH_MAX = 1_000;
+
+    /** How many events wait in memory while the feature level has no place for them. */
+    private static final int WAITING_MAX = 1_000;
 
     private final AdminContext context;
     private final List<ClusterEvent> unwritten = new ArrayList<>();
@@ -85,7 +89,10 @@ public final class Journal {
     public void tick(boolean mayEnd) {
         (mayEnd ? gathered.takeAll() : gathered.takeDue(context.nowNanos()))
                 .forEach(due -> note(due.groups(), due.cause(), due.sinceNanos()));
-        if (!unwritten.isEmpty() && !writing && context.tasks().queued() == 0) {
+        if (context.records().level() < FeatureLevel.NODES_JOIN) {
+            // The server log has every event, also those that are dropped here.
+            unwritten.subList(0, Math.max(0, unwritten.size() - WAITING_MAX)).clear();
+        } else if (!unwritten.isEmpty() && !writing && context.tasks().queued() == 0) {
             writing = true;
             context.tasks().submit(new WriteTask());
         }

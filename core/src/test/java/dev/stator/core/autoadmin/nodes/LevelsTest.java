@@ -125,6 +125,18 @@ class LevelsTest {
                 && change.members().stream().anyMatch(each -> each.role() != Member.Role.STORAGE);
     }
 
+    @Test
+    void eventsAreStoredOnlyOnceTheLevelHasThem() {
+        begin(FeatureLevel.FIRST);
+        world.ask(new AdminRequest.NoteEvent("an outage"));
+        world.run(3_000);
+        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).doesNotContain("an outage");
+
+        world.offeredLevel = FeatureLevel.HIGHEST;
+        world.run(3_000);
+        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains("an outage");
+    }
+
     /** Otherwise a node of the previous version could still join or restart. */
     @Test
     void aLevelIsInForceOnlyOnceTheSystemGroupHasIt() {

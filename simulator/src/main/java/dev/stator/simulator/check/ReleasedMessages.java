@@ -1,0 +1,236 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.wire.AdminMessage;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.IndexMessage;
+import dev.stator.core.wire.MembershipMessage;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MetadataMessage;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.SnapshotMessage;
+import dev.stator.core.wire.SplitMessage;
+import dev.stator.replication.GroupMessage;
+import dev.stator.replication.NodeMessage;
+
+/**
+ * Lists the messages that each release reads, as its codecs have them, and independently of {@code
+ * FeatureLevel}. A release never changes, so a new kind of message needs no line here. A new form
+ * of an old kind needs a condition.
+ */
+final class ReleasedMessages {
+    /** Stands for every message that no release before the newest version reads. */
+    static final int UNRELEASED = 9;
+
+    private ReleasedMessages() {}
+
+    /** Returns the level of the earliest release that reads the message. */
+    static int levelOf(Message message) {
+        return switch (message) {
+            case Message.Replication replication -> ofGroup(replication.message());
+            case Message.PartitionCall call ->
+                    call.hasDeadline() ? UNRELEASED : ofRequest(call.request());
+            case Message.PartitionAnswer answer -> ofResponse(answer.response());
+            case Message.BetweenNodes(NodeMessage.Heartbeat _),
+                    Message.BetweenNodes(NodeMessage.HeartbeatAnswer _) ->
+                    1;
+            case AdminMessage.AdminCall call -> ofRequest(call.request());
+            case AdminMessage.AdminAnswer answer -> ofResponse(answer.response());
+            case MetadataMessage metadata -> ofMetadata(metadata);
+            case SnapshotMessage.SnapshotChunk chunk -> chunk.span().isPresent() ? 8 : 1;
+            case IndexMessage.TableDefined defined -> defined.stream().isPresent() ? 8 : 1;
+            case Message.HostReplica _,
+                    Message.ReplicaHosted _,
+                    Message.DropReplica _,
+                    Message.ReplicaDropped _,
+                    SnapshotMessage.SnapshotTaken _,
+                    IndexMessage.DefineTable _,
+                    IndexMessage.TakeChanges _,
+                    IndexMessage.ChangesTaken _,
+                    IndexMessage.ChangesNotTaken _ ->
+                    1;
+            case Message.Bundle _,
+                    SnapshotMessage.SnapshotOffer _,
+                    SnapshotMessage.SnapshotWanted _,
+                    SnapshotMessage.SnapshotRefused _,
+                    SnapshotMessage.SenderBusy _,
+                    IndexMessage.EndStreamShard _,
+                    IndexMessage.AskLog _,
+                    IndexMessage.LogTold _,
+                    IndexMessage.ListEntries _,
+                    IndexMessage.EntriesListed _,
+                    MembershipMessage.ChangeMembers _,
+                    MembershipMessage.JoinGroup _,
+                    MembershipMessage.TellRemoved _,
+                    SplitMessage.FindingsTold _,
+                    SplitMessage.SplitPartition _,
+                    SplitMessage.SplitDecided _,
+                    SplitMessage.HostChild _ ->
+                    8;
+            default -> UNRELEASED;
+        };
+    }
+
+    private static int ofGroup(GroupMessage message) {
+        return switch (message) {
+            case GroupMessage.Accept _,
+                    GroupMessage.Accepted _,
+                    GroupMessage.Behind _,
+                    GroupMessage.Inquiry _,
+                    GroupMessage.InquiryAnswer _,
+                    GroupMessage.Prepare _,
+                    GroupMessage.Promise _,
+                    GroupMessage.Refusal _,
+                    GroupMessage.Fetch _,
+                    GroupMessage.Fetched _,
+                    GroupMessage.Resigned _ ->
+                    1;
+            case GroupMessage.LogLost _,
+                    GroupMessage.Readmission _,
+                    GroupMessage.Removed _,
+                    GroupMessage.Left _,
+                    GroupMessage.Unfilled _,
+                    GroupMessage.LogStart _,
+                    GroupMessage.HandedOver _ ->
+                    8;
+            default -> UNRELEASED;
+        };
+    }
+
+    private static int ofMetadata(MetadataMessage message) {
+        return switch (message) {
+            case MetadataMessage.FindTable _,
+                    MetadataMessage.TableFound _,
+                    MetadataMessage.FindPartition _,
+                    MetadataMessage.PartitionFound _,
+                    MetadataMessage.PushRoutes _,
+                    MetadataMessage.PushTables _,
+                    MetadataMessage.TablesTaken _,
+                    MetadataMessage.ReplicasHeld _,
+                    MetadataMessage.ContentsCounted _ ->
+                    1;
+            case MetadataMessage.PushNodes _,
+                    MetadataMessage.ProgressTold _,
+                    MetadataMessage.AskUsage _,
+                    MetadataMessage.UsageTold _,
+                    MetadataMessage.PushPieces _,
+                    MetadataMessage.FindGroup _,
+                    MetadataMessage.GroupFound _,
+                    MetadataMessage.CompareRoutes _,
+                    MetadataMessage.RoutesCompared _,
+                    MetadataMessage.GroupsEnded _,
+                    MetadataMessage.PushSplits _ ->
+                    8;
+            default -> UNRELEASED;
+        };
+    }
+
+    private static int ofRequest(PartitionRequest<?> request) {
+        return switch (request) {
+            case PartitionRequest.Get _,
+                    PartitionRequest.Write _,
+                    PartitionRequest.Range _,
+                    PartitionRequest.Prepare _,
+                    PartitionRequest.Finish _,
+                    PartitionRequest.ReadVersion _ ->
+                    1;
+            case PartitionRequest.ReadChanges _,
+                    PartitionRequest.Expire _,
+                    PartitionRequest.FindKeptChanges _ ->
+                    8;
+            default -> UNRELEASED;
+        };
+    }
+
+    private static int ofRequest(AdminRequest request) {
+        return switch (request) {
+            case AdminRequest.CreateTable create ->
+                    create.table().settings().stream() == null ? 1 : 8;
+            case AdminRequest.UpdateTable update -> ofChange(update.change());
+            case AdminRequest.DescribeTable _,
+                    AdminRequest.DeleteTable _,
+                    AdminRequest.ListTables _,
+                    AdminRequest.DescribePolicy _,
+                    AdminRequest.ChangePolicy _ ->
+                    1;
+            case AdminRequest.DescribeStream _,
+                    AdminRequest.DescribeStreamShards _,
+                    AdminRequest.ListStreams _,
+                    AdminRequest.ListNodes _,
+                    AdminRequest.DrainNode _,
+                    AdminRequest.AddNode _,
+                    AdminRequest.RemoveNode _,
+                    AdminRequest.ReplaceNode _,
+                    AdminRequest.ListGroups _,
+                    AdminRequest.ListEvents _,
+                    AdminRequest.ListPartitions _ ->
+                    8;
+            default -> UNRELEASED;
+        };
+    }
+
+    private static int ofChange(TableChange change) {
+        return switch (change) {
+            case TableChange.Capacity _,
+                    TableChange.Warmth _,
+                    TableChange.IndexLimits _,
+                    TableChange.DeletionProtection _,
+                    TableChange.StorageClass _,
+                    TableChange.EncryptionKey _,
+                    TableChange.AddIndex _,
+                    TableChange.DropIndex _,
+                    TableChange.IndexAndMore _,
+                    TableChange.Tags _ ->
+                    1;
+            case TableChange.StreamSetting _, TableChange.ExpirySetting _ -> 8;
+            default -> UNRELEASED;
+        };
+    }
+
+    private static int ofResponse(PartitionResponse response) {
+        return switch (response) {
+            case PartitionResponse.Got _,
+                    PartitionResponse.Written _,
+                    PartitionResponse.ConditionFailed _,
+                    PartitionResponse.Page _,
+                    PartitionResponse.Refused _,
+                    PartitionResponse.Finished _,
+                    PartitionResponse.Conflict _,
+                    PartitionResponse.Untimely _,
+                    PartitionResponse.GotVersion _,
+                    PartitionResponse.NotLeader _,
+                    PartitionResponse.NotHere _,
+                    PartitionResponse.Unavailable _,
+                    PartitionResponse.Indeterminate _ ->
+                    1;
+            case PartitionResponse.ChangesRead _,
+                    PartitionResponse.StreamShardEnded _,
+                    PartitionResponse.KeptChanges _,
+                    PartitionResponse.Moved _ ->
+                    8;
+            default -> UNRELEASED;
+        };
+    }
+
+    private static int ofResponse(AdminResponse response) {
+        return switch (response) {
+            case AdminResponse.Table _,
+                    AdminResponse.TableNames _,
+                    AdminResponse.Policy _,
+                    AdminResponse.Failed _,
+                    AdminResponse.NotLeader _ ->
+                    1;
+            case AdminResponse.Stream _,
+                    AdminResponse.StreamNames _,
+                    AdminResponse.Nodes _,
+                    AdminResponse.NodeAdded _,
+                    AdminResponse.Groups _,
+                    AdminResponse.Events _,
+                    AdminResponse.Partitions _ ->
+                    8;
+            default -> UNRELEASED;
+        };
+    }
+}

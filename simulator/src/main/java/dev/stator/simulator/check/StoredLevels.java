@@ -1,0 +1,110 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.Command;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.ReplicaRecord;
+import dev.stator.core.format.SplitHistory;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.replication.GroupRecord;
+import dev.stator.replication.LogEntry;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * States the feature level that brought each kind of record, log entry and stored state. The
+ * switches over kinds have no default, so a new kind does not compile until it has a level.
+ */
+final class StoredLevels {
+    private StoredLevels() {}
+
+    /** Returns the level of a record of the WAL, with the entries in it. */
+    static int ofRecord(ReplicaRecord record) {
+        return switch (record) {
+            case ReplicaRecord.Hosted hosted -> ofProgress(hosted.state());
+            case ReplicaRecord.Progress progress -> ofProgress(progress.record());
+            case ReplicaRecord.Dropped dropped -> dropped.left().isPresent() ? 3 : 1;
+            case ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ -> 7;
+        };
+    }
+
+    private static int ofProgress(GroupRecord record) {
+        List<LogEntry> entries =
+                switch (record) {
+                    case GroupRecord.Promised _ -> List.of();
+                    case GroupRecord.Appended appended -> appended.entries();
+                    case GroupRecord.Checkpoint checkpoint -> checkpoint.entries();
+                };
+        return entries.stream().mapToInt(StoredLevels::ofEntry).max().orElse(1);
+    }
+
+    private static int ofEntry(LogEntry entry) {
+        return switch (entry.kind()) {
+            case BALLOT_START -> 1;
+            case CONFIGURATION -> 3;
+            case COMMAND -> ofCommand(CommandCodec.decode(entry.payload()));
+        };
+    }
+
+    private static int ofCommand(Command command) {
+        return switch (command) {
+            case Command.Changes _,
+                    Command.RecordedChanges _,
+                    Command.CollectionChanges _,
+                    Command.Prepared _,
+                    Command.RecordsTrimmed _ ->
+                    1;
+            case Command.TransactionFinished finished ->
+                    finished.change()
+                            .map(change -> ofCommand(CommandCodec.decode(change)))
+                            .orElse(1);
+            case Command.TableDefined(var catalog) ->
+                    catalog.stream().isPresent() || catalog.definition().timeToLive() != null
+                            ? 2
+                            : 1;
+            case Command.IndexChanges changes -> changes.position().isInRepair() ? 8 : 1;
+            case Command.TrackedChange _, Command.ExpiriesChanged _ -> 2;
+            case Command.SplitOff _, Command.SplitDeclined _ -> 6;
+            case Command.RecordsInLog _ -> 8;
+        };
+    }
+
+    /** Returns the level of a replica's state in the store. The pattern names every field. */
+    static int ofState(PartitionState state) {
+        return switch (state) {
+            case PartitionState(var _, var _, var records, var configuration, var splits) -> {
+                if (records.areInLog()) {
+                    yield 8;
+                }
+                if (!splits.equals(SplitHistory.NONE)) {
+                    yield 6;
+                }
+                yield configuration.isPresent() ? 3 : 1;
+            }
+        };
+    }
+
+    /**
+     * Returns the level of an item of the system group; empty for a kind without a stated level.
+     */
+    static OptionalInt ofSystemItem(Item item) {
+        String kind = item.get("pk") instanceof AttributeValue.S(String text) ? text : "";
+        return switch (kind) {
+            case "counter", "level" -> OptionalInt.of(1);
+            case "table" -> OptionalInt.of(ofTable(item));
+            case "dropped" -> OptionalInt.of(Math.max(2, ofTable(item)));
+            case "nodes" -> OptionalInt.of(3);
+            case "events" -> OptionalInt.of(4);
+            case "part" -> OptionalInt.of(6);
+            default -> OptionalInt.empty();
+        };
+    }
+
+    private static int ofTable(Item item) {
+        if (item.get("Pages") != null || item.get("Splits") != null) {
+            return 6;
+        }
+        return item.get("Streams") != null ? 2 : 1;
+    }
+}
