@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
  *           flight. A closed loop of clients stays below that; a growing queue reaches it
  * LIMITED   the limit is at least the number of requests that were served in the last 1.5 s. After
  *           four late intervals it is that number, so that by Little's law a request takes 1.5 s.
- *           After 2 s without a slow interval and without a refusal: OPEN
+ *           After 2 s without a slow interval and without a refusal: OPEN. Also where it
+ *           has refused part of a burst whose rest was served at once
  * </pre>
  */
 final class InFlightLimit {
@@ -130,7 +131,9 @@ final class InFlightLimit {
         if (limit == OPEN) {
             return slowIntervals < SLOW_INTERVALS_TO_LIMIT ? OPEN : peak + peak / 4 + LIMIT_MIN;
         }
-        if (calmIntervals >= CALM_INTERVALS_TO_OPEN) {
+        boolean wasNeedless =
+                hasRefused && ended > 0 && slowIntervals == 0 && inFlight <= limit / 4;
+        if (wasNeedless || calmIntervals >= CALM_INTERVALS_TO_OPEN) {
             return OPEN;
         }
         int servedLately = Math.max(Arrays.stream(servedBefore).sum(), LIMIT_MIN);

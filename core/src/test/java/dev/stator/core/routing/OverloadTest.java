@@ -136,6 +136,21 @@ class OverloadTest {
     }
 
     @Test
+    void burstsThatAreServedAtOnceDoNotKeepTheLimit() {
+        run(8, 3, 1);
+        step(0, 300);
+        for (int burst = 0; burst < 4; burst++) {
+            ends.clear();
+            for (int i = 0; i < 170; i++) {
+                step(0, 0);
+            }
+            step(400, 400);
+        }
+
+        assertThat(ends).hasSize(400).containsOnly(DONE);
+    }
+
+    @Test
     void theLimitFollowsACapacityThatFalls() {
         run(6, 9, 3);
         run(10, 9, 1);
