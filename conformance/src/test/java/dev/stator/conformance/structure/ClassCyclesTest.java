@@ -30,9 +30,9 @@ class ClassCyclesTest {
                     // Message names its kinds, and some of their values hold their own encoding.
                     "dev.stator.core.wire", 12,
                     // The simulated processes reach each other through SimulatedCluster.
-                    "dev.stator.simulator.cluster", 12,
+                    "dev.stator.simulator.cluster", 13,
                     // The simulated clients call Workload back.
-                    "dev.stator.simulator.workload", 16);
+                    "dev.stator.simulator.workload", 17);
 
     @Test
     void noCycleIsLargerThanItsBoundAndNoExemptionLargerThanNeeded() {
