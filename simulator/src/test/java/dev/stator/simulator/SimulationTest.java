@@ -3,6 +3,8 @@ package dev.stator.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.simulator.cluster.Versions;
+import dev.stator.simulator.engine.EventCounts;
+import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import java.util.ArrayList;
@@ -62,6 +64,21 @@ class SimulationTest {
     void seedsThatFoundABugPass(long seed) {
         assertThat(seed).as("run by the other test").isGreaterThan(SEEDS);
         passes(run(seed, RunOptions.DEFAULT));
+    }
+
+    /** The seed is searched for, since any change of the protocol changes every history. */
+    @Test
+    void twoDamagedReplicasBesideALostDiskAreRepaired() {
+        RunOptions damage = SHORT.withFaults(List.of(Fault.DAMAGE));
+        Optional<EventCounts> found =
+                LongStream.rangeClosed(1, 3 * SEEDS)
+                        .mapToObj(seed -> run(seed, damage))
+                        .peek(SimulationTest::passes)
+                        .map(verdict -> verdict.extent().events())
+                        .filter(events -> events.times(RareEvent.TWO_DAMAGED_BESIDE_LOST_DISK) > 0)
+                        .filter(events -> events.times(RareEvent.RANGE_REPAIRED) > 0)
+                        .findFirst();
+        assertThat(found).isPresent();
     }
 
     @Test

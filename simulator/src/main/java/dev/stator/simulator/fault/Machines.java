@@ -7,6 +7,7 @@ import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -180,6 +181,10 @@ final class Machines {
             } else {
                 loseStore();
             }
+            return;
+        }
+        if (cluster.setup().bug() == PlantedBug.RESTORED_DISK_VOTES) {
+            putCopyBack(); // The other kinds would let its search take minutes.
             return;
         }
         switch (random.nextInt(12)) {
