@@ -30,6 +30,15 @@ public record DiskSpace(long freeBytes, long totalBytes) {
         return new DiskSpace(file.getUsableSpace(), totalBytes);
     }
 
+    /** Returns false only where the system tells that less than so much is free. */
+    public static boolean mayTake(Path directory, long bytes) {
+        try {
+            return of(directory).freeBytes >= bytes;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
     /** Whether a write failed because there was no room, or no more of a quota. */
     public static boolean isExhaustedBy(Throwable failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -44,10 +53,6 @@ public record DiskSpace(long freeBytes, long totalBytes) {
 
     /** The same, where the system may speak another language. */
     public static boolean isExhaustedBy(Throwable failure, Path directory) {
-        try {
-            return isExhaustedBy(failure) || of(directory).freeBytes < NOTHING_BYTES;
-        } catch (IOException e) {
-            return false;
-        }
+        return isExhaustedBy(failure) || !mayTake(directory, NOTHING_BYTES);
     }
 }

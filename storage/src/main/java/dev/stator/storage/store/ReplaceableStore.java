@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only a store whose positions or list of files cannot be read begins empty. The files of a
  * damaged store are kept beside the new one until {@link #whole} says that everything is there.
+ *
+ * <p>A store that finds no room to open, or to be salvaged at a start, is read-only. Its writes
+ * behave as on any full disk, or as during any salvage, until there is room.
  */
 public final class ReplaceableStore implements PartitionStore {
     private static final Logger LOG = LoggerFactory.getLogger(ReplaceableStore.class);
@@ -35,6 +39,10 @@ public final class ReplaceableStore implements PartitionStore {
     /** A write that meets damage in so many stores in a row fails: the device is of no use. */
     private static final int ATTEMPTS_MAX = 3;
 
+    /** After an opening for writes has failed, the next one waits so long: each ends all views. */
+    private static final long REOPEN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final StoreOpener opener;
     private final StoreDirectories directories;
     private final RocksStoreOptions options;
 
@@ -53,6 +61,9 @@ public final class ReplaceableStore implements PartitionStore {
 
     private boolean isStopping;
 
+    /** Guarded by {@link #writing}. */
+    private long reopenAtNanos = System.nanoTime();
+
     private interface Use<T extends @Nullable Object> {
         T of(RocksPartitionStore present) throws IOException;
     }
@@ -61,94 +72,43 @@ public final class ReplaceableStore implements PartitionStore {
         void on(RocksPartitionStore present) throws IOException;
     }
 
-    private ReplaceableStore(
-            StoreDirectories directories, RocksStoreOptions options, RocksPartitionStore store)
-            throws IOException {
-        this.directories = directories;
-        this.options = options;
+    private ReplaceableStore(StoreOpener opener, RocksPartitionStore store) throws IOException {
+        this.opener = opener;
+        this.directories = opener.directories();
+        this.options = opener.options();
         this.store = store;
         this.replaced = directories.keepsDamaged();
     }
 
     /**
+     * Fails where {@link #open} could not read or write the files, and changes nothing. Damage is
+     * no failure.
+     */
+    public static void check(Path directory, RocksStoreOptions options) throws IOException {
+        new StoreOpener(new StoreDirectories(directory), options).check();
+    }
+
+    /**
      * Opens an existing store. One that does not open is salvaged first; where that leaves nothing
      * it begins empty. It is for the caller to know what has to be there.
+     *
+     * @throws StoreFullException if it has to begin empty, and has no room for that
      */
     public static ReplaceableStore open(Path directory, RocksStoreOptions options)
             throws IOException {
-        StoreDirectories directories = new StoreDirectories(directory);
-        directories.recover();
-        RocksPartitionStore store;
-        try {
-            store = RocksPartitionStore.open(directory, options);
-        } catch (CorruptStoreException e) {
-            store = salvageOrBeginAnew(directories, options, e);
-        }
-        return new ReplaceableStore(directories, options, store);
+        StoreOpener opener = new StoreOpener(new StoreDirectories(directory), options);
+        StoreOpener.Opened opened = opener.openAtStart();
+        ReplaceableStore store = new ReplaceableStore(opener, opened.store());
+        opened.damage().ifPresent(damage -> store.salvage(opened.store(), damage));
+        return store;
     }
 
     /** Opens the store of a node that is started for the first time, creating what is missing. */
     public static ReplaceableStore create(Path directory, RocksStoreOptions options)
             throws IOException {
         return new ReplaceableStore(
-                new StoreDirectories(directory),
-                options,
+                new StoreOpener(new StoreDirectories(directory), options),
                 RocksPartitionStore.create(directory, options));
-    }
-
-    private static RocksPartitionStore salvageOrBeginAnew(
-            StoreDirectories directories, RocksStoreOptions options, IOException damage)
-            throws IOException {
-        Path directory = directories.store();
-        RocksPartitionStore damaged;
-        try {
-            damaged = RocksPartitionStore.openDamaged(directory, options);
-        } catch (CorruptStoreException e) {
-            return beginAnew(directories, options, damage);
-        }
-        logSalvage(directory, damage);
-        try {
-            new Salvager(damaged, directories, options, new ReentrantLock())
-                    .copy(directories::completeSalvage);
-        } finally {
-            damaged.closeWithoutFlush();
-        }
-        Path aside = directories.replaceStore();
-        RocksPartitionStore salvaged = RocksPartitionStore.open(directory, options);
-        if (salvaged.hasOnlyHoles()) {
-            salvaged.closeWithoutFlush(); // Snapshots fill a store faster than repairs do.
-            return beginAnew(directories, options, damage);
-        }
-        logSalvaged(directory, salvaged, aside);
-        return salvaged;
-    }
-
-    private static RocksPartitionStore beginAnew(
-            StoreDirectories directories, RocksStoreOptions options, IOException damage)
-            throws IOException {
-        LOG.error(
-                "the store {} is damaged and begins anew; the other members of its groups fill it"
-                        + " again. Until then its files are kept as {}. {}",
-                directories.store(),
-                directories.setAside(),
-                damage.getMessage());
-        return RocksPartitionStore.create(directories.store(), options);
-    }
-
-    private static void logSalvage(Path directory, IOException damage) {
-        LOG.error(
-                "the store {} has a damaged file; what is sound is copied into a new store. {}",
-                directory,
-                damage.getMessage());
-    }
-
-    private static void logSalvaged(Path directory, RocksPartitionStore salvaged, Path aside) {
-        LOG.warn(
-                "the store {} is salvaged, and lacks {} ranges of keys. Its old files are kept as {}"
-                        + " until other members have supplied these",
-                directory,
-                salvaged.holes().keys().ranges().size(),
-                aside);
     }
 
     /**
@@ -160,7 +120,7 @@ public final class ReplaceableStore implements PartitionStore {
             return null;
         }
         if (salvager == null) {
-            logSalvage(directories.store(), damage);
+            opener.logSalvage(damage);
             Salvager begun = new Salvager(damaged, directories, options, writing);
             salvager = begun;
             begun.start(this::exchange);
@@ -173,19 +133,53 @@ public final class ReplaceableStore implements PartitionStore {
         use.writeLock().lock();
         try {
             directories.completeSalvage();
-            views.forEach(View::close);
-            store.closeWithoutFlush();
-            Path aside = directories.replaceStore();
-            RocksPartitionStore salvaged = RocksPartitionStore.open(directories.store(), options);
+            Path aside = directories.nextAsideOfSalvage();
+            RocksPartitionStore salvaged = reopened();
             synchronized (this) {
                 store = salvaged;
                 salvager = null;
                 replaced = true;
             }
-            RocksStoreFile.moveAll(aside, directories.store());
-            logSalvaged(directories.store(), salvaged, aside);
+            opener.logSalvaged(salvaged, aside);
         } finally {
             use.writeLock().unlock();
+        }
+    }
+
+    /** Closes the present store, and returns its successor. The caller holds both locks. */
+    private RocksPartitionStore reopened() throws IOException {
+        views.forEach(View::close);
+        store.closeWithoutFlush();
+        try {
+            return opener.openSound();
+        } catch (CorruptStoreException e) {
+            throw new StoreException(e.getMessage(), e); // Only a start salvages a closed store.
+        }
+    }
+
+    /** Opens a read-only store for writes. The caller holds {@link #writing}. */
+    private void makeWritable() throws IOException {
+        checkNoSalvage();
+        opener.checkRoom();
+        if (System.nanoTime() - reopenAtNanos >= 0) {
+            use.writeLock().lock();
+            try {
+                checkNoSalvage(); // A read may have begun one meanwhile.
+                store = reopened();
+            } finally {
+                use.writeLock().unlock();
+            }
+            reopenAtNanos = System.nanoTime() + (store.isReadOnly() ? REOPEN_PAUSE_NANOS : 0);
+        }
+        if (store.isReadOnly()) {
+            throw new StoreFullException("the store has found no room to open for writes");
+        }
+        LOG.warn("the store {} takes writes again", directories.store());
+    }
+
+    private void checkNoSalvage() throws CorruptStoreException {
+        if (salvager != null) {
+            throw new CorruptStoreException("the store is read-only until it is salvaged");
         }
     }
 
@@ -223,13 +217,22 @@ public final class ReplaceableStore implements PartitionStore {
     public void whole() throws IOException {
         List<Path> aside;
         synchronized (this) {
-            if (salvager != null || !store.damage().isEmpty()) {
+            if (salvager != null || store.isReadOnly() || !store.damage().isEmpty()) {
                 return;
             }
             aside = directories.aside();
             replaced = false;
         }
-        directories.deleteAside(aside);
+        try {
+            directories.deleteAside(aside);
+        } catch (IOException e) {
+            if (!opener.lacksRoom(e)) {
+                throw e;
+            }
+            LOG.warn("the damaged files stay until the next flush: {}", e.getMessage());
+            replaced = true;
+            return;
+        }
         LOG.info("the store {} is whole again", directories.store());
     }
 
@@ -279,6 +282,9 @@ public final class ReplaceableStore implements PartitionStore {
         afterSalvageIfNeedBe(tried -> {
             writing.lock();
             try {
+                if (store.isReadOnly()) {
+                    makeWritable();
+                }
                 change.on(store);
                 return tried;
             } finally {
@@ -379,7 +385,7 @@ public final class ReplaceableStore implements PartitionStore {
     public StoreFile newFile() {
         use.readLock().lock();
         try {
-            return store.newFile();
+            return store.newFile(directories.store());
         } finally {
             use.readLock().unlock();
         }

@@ -1,5 +1,9 @@
 package dev.stator.storage.store;
 
+import static dev.stator.storage.store.RocksFailures.failure;
+import static dev.stator.storage.store.RocksFailures.isDamage;
+import static dev.stator.storage.store.RocksFailures.lacksRoom;
+
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -56,6 +60,7 @@ public final class RocksPartitionStore implements PartitionStore {
     private static final long ROOM_LOOK_MILLIS = 20;
 
     private final Path directory;
+    private final boolean isReadOnly;
     private final UseGuard guard = new UseGuard("the store");
     private final WriteSpace space = new WriteSpace();
     private final RocksSettings settings;
@@ -82,8 +87,13 @@ public final class RocksPartitionStore implements PartitionStore {
     private volatile Holes holes = Holes.NONE;
 
     private RocksPartitionStore(
-            Path directory, RocksSettings settings, RocksDB db, List<ColumnFamilyHandle> families) {
+            Path directory,
+            Mode mode,
+            RocksSettings settings,
+            RocksDB db,
+            List<ColumnFamilyHandle> families) {
         this.directory = directory;
+        this.isReadOnly = mode.isReadOnly();
         this.settings = settings;
         this.db = db;
         this.items = families.get(0);
@@ -120,6 +130,12 @@ public final class RocksPartitionStore implements PartitionStore {
         return open(directory, options, Mode.EXISTING);
     }
 
+    /** Opens an existing store for reading alone, which changes no file and needs no room. */
+    static RocksPartitionStore openReadOnly(Path directory, RocksStoreOptions options)
+            throws IOException {
+        return open(directory, options, Mode.READ_ONLY);
+    }
+
     /** Opens a store for reading alone, also where table files are damaged or missing. */
     static RocksPartitionStore openDamaged(Path directory, RocksStoreOptions options)
             throws IOException {
@@ -129,7 +145,12 @@ public final class RocksPartitionStore implements PartitionStore {
     private enum Mode {
         CREATE,
         EXISTING,
-        DAMAGED
+        READ_ONLY,
+        DAMAGED;
+
+        boolean isReadOnly() {
+            return this == READ_ONLY || this == DAMAGED;
+        }
     }
 
     private static RocksPartitionStore open(Path directory, RocksStoreOptions options, Mode mode)
@@ -151,9 +172,9 @@ public final class RocksPartitionStore implements PartitionStore {
         RocksDB db;
         try {
             db =
-                    mode == Mode.DAMAGED
+                    mode.isReadOnly()
                             ? RocksDB.openReadOnly(
-                                    settings.database.setParanoidChecks(false),
+                                    settings.database.setParanoidChecks(mode != Mode.DAMAGED),
                                     path,
                                     named,
                                     families)
@@ -162,10 +183,10 @@ public final class RocksPartitionStore implements PartitionStore {
             settings.close();
             throw failure("opening " + directory, e);
         }
-        RocksPartitionStore store = new RocksPartitionStore(directory, settings, db, families);
+        RocksPartitionStore store =
+                new RocksPartitionStore(directory, mode, settings, db, families);
         boolean isRead = false;
         try {
-            RocksStoreFile.deleteAllIn(directory);
             store.readPositions();
             isRead = true;
         } finally {
@@ -280,7 +301,7 @@ public final class RocksPartitionStore implements PartitionStore {
 
     /** A compaction that meets a damaged block ends all writes. */
     void stopCompacting() {
-        if (guard.tryEnter()) {
+        if (!isReadOnly && guard.tryEnter()) {
             try {
                 throttle.stopCompacting();
             } finally {
@@ -292,6 +313,10 @@ public final class RocksPartitionStore implements PartitionStore {
     boolean hasOnlyHoles() {
         return !holes.keys().isEmpty()
                 && !scans.mayHaveRows(new StoreRange(new byte[0], DamageSearch.END));
+    }
+
+    boolean isReadOnly() {
+        return isReadOnly;
     }
 
     boolean isOpen() {
@@ -468,7 +493,7 @@ public final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public StoreSpace fitInto(long compactionRoomBytes) throws IOException {
-        if (!guard.tryEnter()) {
+        if (isReadOnly || !guard.tryEnter()) {
             return StoreSpace.NONE;
         }
         try {
@@ -497,7 +522,9 @@ public final class RocksPartitionStore implements PartitionStore {
         try {
             SortedMap<Long, StorePosition> flushed = appliedPositions();
             throttle.flushing(this::flushFamilies);
-            fileSize.adjust();
+            if (!isReadOnly) {
+                fileSize.adjust();
+            }
             return flushed;
         } catch (RocksDBException e) {
             throw failure("flushing", e);
@@ -511,6 +538,9 @@ public final class RocksPartitionStore implements PartitionStore {
      * once that queue is empty. So an empty write asks first, which fails at once.
      */
     private void flushFamilies() throws RocksDBException {
+        if (isReadOnly) {
+            return;
+        }
         try (WriteBatch nothing = new WriteBatch();
                 FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
             db.write(settings.write, nothing);
@@ -520,10 +550,14 @@ public final class RocksPartitionStore implements PartitionStore {
 
     @Override
     public StoreFile newFile() {
+        return newFile(directory);
+    }
+
+    StoreFile newFile(Path parent) {
         guard.enter();
         try {
             return new RocksStoreFile(
-                    directory,
+                    parent,
                     new Options(settings.database, settings.items).setListeners(List.of()),
                     new EnvOptions(settings.database),
                     this::awaitRoom);
@@ -639,35 +673,6 @@ public final class RocksPartitionStore implements PartitionStore {
         positionsFamily.close();
         db.close();
         settings.close();
-    }
-
-    private static StoreException failure(String action, RocksDBException cause) {
-        String message = "the store failed " + action + ": " + cause.getMessage();
-        if (lacksRoom(cause)) {
-            return new StoreFullException(message, cause);
-        }
-        return isDamage(cause)
-                ? new CorruptStoreException(message, cause)
-                : new StoreException(message, cause);
-    }
-
-    /**
-     * RocksDB recovers from this error by itself: it looks every 5 s whether a memtable fits on the
-     * disk, and flushes ({@code SstFileManagerImpl::ClearError}). It does not from an exceeded
-     * quota.
-     */
-    private static boolean lacksRoom(RocksDBException cause) {
-        Status status = cause.getStatus();
-        return status != null && status.getSubCode() == Status.SubCode.NoSpace;
-    }
-
-    /** A file that is missing has no code of its own. */
-    private static boolean isDamage(RocksDBException cause) {
-        Status status = cause.getStatus();
-        String message = String.valueOf(cause.getMessage());
-        return (status != null && status.getCode() == Status.Code.Corruption)
-                || message.contains("No such file or directory")
-                || message.contains("does not exist (create_if_missing is false)");
     }
 
     private final class Reclaiming implements RocksSpace.Store {

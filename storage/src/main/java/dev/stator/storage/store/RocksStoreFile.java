@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -44,6 +45,9 @@ final class RocksStoreFile implements StoreFile {
 
     /** Deletes what an earlier run has not ingested. */
     static void deleteAllIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
         try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, PREFIX + "*")) {
             for (Path file : left) {
                 Files.deleteIfExists(file);
@@ -61,6 +65,8 @@ final class RocksStoreFile implements StoreFile {
                     LOG.debug("{} was discarded meanwhile", file);
                 }
             }
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            LOG.debug("{} has no files", from);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.storage.disk.DiskSpace;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -15,11 +16,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link Salvage} of a store on a thread of its own, beside the store's writes. A salvage
- * that fails, as on a full disk, begins anew after a pause.
+ * that fails begins anew after a pause, or as soon as a disk that lacked the room has it.
  */
 final class Salvager {
     private static final Logger LOG = LoggerFactory.getLogger(Salvager.class);
     private static final long PAUSE_MILLIS = TimeUnit.SECONDS.toMillis(30);
+    private static final long ROOM_LOOK_MILLIS = 250;
 
     /** The copy leaves this much of the disk free, or as much as it takes if that is less. */
     private static final long FREE_BYTES = 1L << 30;
@@ -62,8 +64,12 @@ final class Salvager {
     private void run(Exchange exchange) {
         try {
             damaged.stopCompacting();
-            while (!stopped && !attempt(exchange)) {
-                pause();
+            while (!stopped) {
+                boolean hadRoom = hasRoom();
+                if (attempt(exchange)) {
+                    return;
+                }
+                pause(!hadRoom || !hasRoom());
             }
         } finally {
             synchronized (this) {
@@ -91,7 +97,11 @@ final class Salvager {
 
     /** Makes the copy, and runs the exchange before the damaged store can change again. */
     void copy(Exchange exchange) throws IOException {
-        checkRoom();
+        if (!hasRoom()) {
+            throw new StoreFullException(
+                    "a copy needs %d MiB free on its disk"
+                            .formatted(Math.ceilDiv(neededBytes(), 1 << 20)));
+        }
         try (Salvage copy = new Salvage(damaged, directories.salvaging(), options)) {
             writing.lock();
             try {
@@ -114,24 +124,23 @@ final class Salvager {
         }
     }
 
-    private void checkRoom() throws IOException {
+    boolean hasRoom() {
+        return DiskSpace.mayTake(directories.store(), neededBytes());
+    }
+
+    private long neededBytes() {
         File directory = directories.store().toFile();
         File[] files = Objects.requireNonNullElse(directory.listFiles(), new File[0]);
         long bytes = Arrays.stream(files).mapToLong(File::length).sum();
-        long neededBytes = bytes + Math.min(bytes, FREE_BYTES);
-        if (directory.getUsableSpace() < neededBytes) {
-            throw new StoreException(
-                    "a copy needs %d MiB free on its disk"
-                            .formatted(Math.ceilDiv(neededBytes, 1 << 20)));
-        }
+        return bytes + Math.min(bytes, FREE_BYTES);
     }
 
     private void checkGoesOn() throws IOException {
         if (failure != null) {
             throw failure;
         }
-        if (stopped) {
-            throw new StoreException("it is closed");
+        if (stopped || Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("the salvage was stopped");
         }
     }
 
@@ -153,11 +162,11 @@ final class Salvager {
         }
     }
 
-    private synchronized void pause() {
+    private synchronized void pause(boolean waitsForRoom) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
         try {
-            while (!stopped && endNanos - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+            while (!stopped && endNanos - System.nanoTime() > 0 && !(waitsForRoom && hasRoom())) {
+                wait(ROOM_LOOK_MILLIS);
             }
         } catch (InterruptedException e) {
             stopped = true;

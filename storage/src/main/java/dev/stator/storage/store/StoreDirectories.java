@@ -38,12 +38,9 @@ record StoreDirectories(Path store) {
         return beside(".gone");
     }
 
-    /** Ends what a crash has interrupted. */
-    void recover() throws IOException {
-        deleteSalvaging();
-        if (Files.exists(salvaged())) {
-            replaceStore();
-        }
+    /** Returns the directory that has the newest rows: a complete copy, or else the store. */
+    Path present() {
+        return Files.exists(salvaged()) ? salvaged() : store;
     }
 
     void deleteSalvaging() throws IOException {
@@ -56,35 +53,54 @@ record StoreDirectories(Path store) {
     }
 
     /**
-     * Puts the complete copy in the place of the store, which is closed; returns where that is.
+     * Puts a complete copy, if there is one, in the place of the store, which is closed. It may be
+     * repeated after a failure or a crash.
+     */
+    void finishExchange() throws IOException {
+        if (Files.exists(salvaged())) {
+            setAsideAs(nextAsideOfSalvage());
+            move(salvaged(), store);
+        }
+        if (Files.exists(store)) {
+            for (Path damaged : aside()) {
+                RocksStoreFile.moveAll(damaged, store);
+            }
+        }
+    }
+
+    /**
+     * Returns where the next exchange keeps the damaged store.
      *
      * <p>The name without a number stays free. A version that knows no {@link Holes} moves the copy
      * there, and would delete it if the name were taken.
      */
-    Path replaceStore() throws IOException {
-        Path aside = setAside(beside(ASIDE + "-1"));
-        move(salvaged(), store);
-        return aside;
+    Path nextAsideOfSalvage() {
+        return freeName(beside(ASIDE + "-1"));
     }
 
     Path setAside() throws IOException {
-        return setAside(beside(ASIDE));
+        Path aside = freeName(beside(ASIDE));
+        setAsideAs(aside);
+        return aside;
     }
 
     /** Nothing that was set aside before is deleted: it may hold other rows. */
-    private Path setAside(Path firstChoice) throws IOException {
+    private Path freeName(Path firstChoice) {
         Path aside = firstChoice;
         for (int number = 2; Files.exists(aside); number++) {
             aside = beside(ASIDE + "-" + number);
         }
-        if (Files.exists(store)) {
-            move(store, aside);
-        }
         return aside;
     }
 
+    private void setAsideAs(Path aside) throws IOException {
+        if (Files.exists(store)) {
+            move(store, aside);
+        }
+    }
+
     boolean keepsDamaged() throws IOException {
-        return !aside().isEmpty() || Files.exists(gone());
+        return !aside().isEmpty() || Files.exists(gone()) || Files.exists(salvaged());
     }
 
     List<Path> aside() throws IOException {

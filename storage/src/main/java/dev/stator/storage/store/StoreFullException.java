@@ -7,6 +7,10 @@ package dev.stator.storage.store;
 public final class StoreFullException extends StoreException {
     private static final long serialVersionUID = 1L;
 
+    public StoreFullException(String message) {
+        super(message);
+    }
+
     public StoreFullException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -124,7 +124,7 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
         Path left = ((RocksStoreFile) file).path();
         store().close();
         assertThat(left).exists();
-        try (PartitionStore again = RocksPartitionStore.open(path(), SMALL)) {
+        try (PartitionStore again = ReplaceableStore.open(path(), SMALL)) {
             assertThat(left).doesNotExist();
             assertThat(again.get(key("k"))).isNull();
         }

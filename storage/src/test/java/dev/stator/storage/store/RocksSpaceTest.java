@@ -1,23 +1,19 @@
 package dev.stator.storage.store;
 
+import static dev.stator.storage.store.SmallDisk.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +35,7 @@ class RocksSpaceTest {
     @SuppressWarnings("NullAway.Init") // Each test creates it.
     private RocksPartitionStore store;
 
-    private boolean isMounted;
+    private final SmallDisk disk = new SmallDisk();
     private long lsn;
 
     @AfterEach
@@ -47,17 +43,7 @@ class RocksSpaceTest {
         if (store != null) {
             store.closeWithoutFlush();
         }
-        if (isMounted) {
-            assertThat(run("umount", directory.toString())).isTrue();
-        }
-    }
-
-    private static boolean run(String... command) throws InterruptedException {
-        try {
-            return new ProcessBuilder(command).start().waitFor() == 0;
-        } catch (IOException noSuchCommand) {
-            return false;
-        }
+        disk.unmount();
     }
 
     private void create() throws IOException {
@@ -103,13 +89,6 @@ class RocksSpaceTest {
         List<byte[]> keys = new ArrayList<>();
         reader.scan(range(group), (key, _) -> keys.add(key));
         return keys.size();
-    }
-
-    private static void until(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            assertThat(Thread.interrupted()).as("timed out").isFalse();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
     }
 
     private void awaitGroupsInFiles(int groups, long roomBytes) throws Exception {
@@ -186,18 +165,6 @@ class RocksSpaceTest {
         });
     }
 
-    private void fillAllBut(int bytes) throws IOException {
-        Path gap = Files.write(directory.resolve("gap"), new byte[bytes]);
-        try (OutputStream filling = Files.newOutputStream(directory.resolve("other"))) {
-            while (true) {
-                filling.write(new byte[1 << 20]);
-            }
-        } catch (IOException full) {
-            assertThat(full).hasMessageContaining("No space left");
-        }
-        Files.delete(gap);
-    }
-
     private boolean flushes() throws IOException {
         try {
             store.flush();
@@ -207,18 +174,15 @@ class RocksSpaceTest {
         }
     }
 
-    /** Needs the right to mount a file system. */
     private void createOnASmallDisk() throws Exception {
-        isMounted =
-                run("mount", "-t", "tmpfs", "-o", "size=64m", "stator-test", directory.toString());
-        assumeTrue(isMounted, "no right to mount a file system");
+        disk.mount(directory);
         create();
     }
 
     @Test
     void aSnapshotThatFillsTheDiskFailsAloneAndGivesItsRoomBack() throws Exception {
         createOnASmallDisk();
-        fillAllBut(1 << 20);
+        disk.fillAllBut(1 << 20);
         StoreFile file = store.newFile();
         assertThatThrownBy(
                         () -> {
@@ -244,7 +208,7 @@ class RocksSpaceTest {
             write(group, ROWS);
             store.flush();
         }
-        fillAllBut(1 << 20);
+        disk.fillAllBut(1 << 20);
         store.fitInto(SHORT_BYTES);
         Path log = directory.resolve("store").resolve("LOG");
         until(() -> Files.readString(log).contains("No space left"));
@@ -256,7 +220,7 @@ class RocksSpaceTest {
                 .isInstanceOf(StoreFullException.class);
         assertThat(count(store, 5)).isEqualTo(ROWS);
 
-        Files.delete(directory.resolve("other"));
+        disk.makeRoom();
         until(this::flushes);
         write(7, ROWS);
         store.flush();

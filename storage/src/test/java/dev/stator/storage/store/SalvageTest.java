@@ -1,6 +1,8 @@
 package dev.stator.storage.store;
 
+import static dev.stator.storage.store.SmallDisk.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.RangeDelete;
@@ -22,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +44,13 @@ class SalvageTest {
 
     @TempDir private Path parent;
     private final NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+    private final SmallDisk disk = new SmallDisk();
     private long lsn;
+
+    @AfterEach
+    void unmount() throws InterruptedException {
+        disk.unmount();
+    }
 
     private static byte[] key(int row) {
         return ByteBuffer.allocate(12).putLong(row < 0 ? 0 : 1).putInt(row * 1_000).array();
@@ -236,9 +245,8 @@ class SalvageTest {
         }
     }
 
-    @Test
-    void aMissingFileCostsNoRowsAboveItsOwn() throws IOException {
-        Path directory = filled("a");
+    /** Loses the file of the rows -2 and -1, so that the store does not open. */
+    private void loseAFile(Path directory) throws IOException {
         Path first;
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             StoreFile file = store.newFile();
@@ -253,9 +261,114 @@ class SalvageTest {
                             .orElseThrow();
         }
         Files.delete(first);
+    }
+
+    @Test
+    void aMissingFileCostsNoRowsAboveItsOwn() throws IOException {
+        Path directory = filled("a");
+        loseAFile(directory);
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             assertThat(lostRows(store)).containsExactly(-2, -1);
         }
+    }
+
+    private static boolean isExchangeWaiting() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame ->
+                        frame.getClassName().equals(ReplaceableStore.class.getName())
+                                && frame.getMethodName().equals("exchange"));
+    }
+
+    /** Checks that a write is refused as on any full disk, and is taken with the room. */
+    private void assertWritesReturnWithTheRoom(PartitionStore store) throws IOException {
+        assertThat(store.flush()).isEqualTo(store.appliedPositions());
+        assertThat(store.fitInto(0)).isEqualTo(StoreSpace.NONE);
+        assertThat(store.status()).isPresent();
+        List<StoreBatch> batch = List.of(new StoreBatch(GROUP, ++lsn, List.of(put(1)), List.of()));
+        assertThatThrownBy(() -> store.write(batch)).isInstanceOf(StoreFullException.class);
+        disk.makeRoom();
+        store.write(batch);
+    }
+
+    @Test
+    void aDiskThatFillsJustBeforeTheExchangeLeavesTheCopyReadable() throws Exception {
+        disk.mount(parent);
+        Path directory = filled("a");
+        flip(directory, 300);
+        try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
+            StoreFile incoming = store.newFile();
+            incoming.append(List.of(put(ROWS + 1)));
+            incoming.finish();
+            // The exchange waits for a scan that is under way.
+            store.scan(
+                    ALL,
+                    (_, _) -> {
+                        assertThatThrownBy(() -> store.get(key(300)))
+                                .isInstanceOf(CorruptStoreException.class);
+                        assertThatCode(
+                                        () -> {
+                                            until(SalvageTest::isExchangeWaiting);
+                                            disk.fillAllBut(0);
+                                        })
+                                .doesNotThrowAnyException();
+                        return false;
+                    });
+            until(() -> !isExchangeWaiting());
+
+            assertThat(store.get(key(2))).isEqualTo(model.get(key(2)));
+            assertWritesReturnWithTheRoom(store);
+            store.ingest(incoming);
+            assertThat(lostRows(store)).containsExactly(300);
+        }
+    }
+
+    @Test
+    void aStoreWithoutRoomToOpenServesReads() throws Exception {
+        disk.mount(parent);
+        Path directory = filled("a");
+        disk.fillAllBut(0);
+        ReplaceableStore.open(directory, OPTIONS).close();
+        try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
+            assertThat(lostRows(store)).isEmpty();
+            assertWritesReturnWithTheRoom(store);
+        }
+        try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
+            assertThat(lostRows(store)).isEmpty();
+        }
+    }
+
+    @Test
+    void aStoreWithoutRoomForItsSalvageServesItsSoundRows() throws Exception {
+        disk.mount(parent);
+        Path directory = filled("a");
+        loseAFile(directory);
+        disk.fillAllBut(1 << 20);
+        try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
+            assertThat(store.isBeingSalvaged()).isTrue();
+            assertThat(store.get(key(2))).isEqualTo(model.get(key(2)));
+            assertThatThrownBy(() -> store.get(key(-1))).isInstanceOf(CorruptStoreException.class);
+
+            disk.makeRoom();
+            write(store, put(1));
+            assertThat(lostRows(store)).containsExactly(-2, -1);
+        }
+    }
+
+    @Test
+    void anUnreadableStoreIsSetAsideOnceWhenThereIsRoom() throws Exception {
+        disk.mount(parent);
+        Path directory = filled("a");
+        Files.delete(directory.resolve("CURRENT"));
+        disk.fillAllBut(0);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThatThrownBy(() -> ReplaceableStore.open(directory, OPTIONS).close())
+                    .isInstanceOf(StoreFullException.class);
+        }
+        disk.makeRoom();
+        ReplaceableStore.open(directory, OPTIONS).close();
+        assertThat(directory.resolveSibling("").toFile().list())
+                .containsExactlyInAnyOrder("store", "store.damaged");
     }
 
     private static List<Path> files(Path directory) throws IOException {
