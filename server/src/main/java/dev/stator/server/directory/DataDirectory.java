@@ -7,9 +7,11 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,8 @@ public final class DataDirectory implements AutoCloseable {
     /** The file that holds the {@link Genesis}, and so makes the node a member of a cluster. */
     public static final String GENESIS_FILE = "cluster";
 
+    private static final String FORGETFUL_FILE = "forgetful";
+
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
     private final FileDisk disk;
@@ -36,8 +40,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private boolean isIdentityNew;
 
-    /** The content of the run history's file before this run was added. */
-    private Optional<byte[]> earlierRuns = Optional.empty();
+    /** The recorded runs before this one was added. */
+    private Optional<RunHistory> earlierRuns = Optional.empty();
 
     private DataDirectory(FileDisk disk, List<Path> created) {
         this.disk = disk;
@@ -72,6 +76,27 @@ public final class DataDirectory implements AutoCloseable {
         return new DurableFile(disk, GENESIS_FILE).read().map(Genesis::decode);
     }
 
+    /** Returns the recorded runs, or empty if there was none. */
+    public Optional<RunHistory> runs() throws IOException {
+        return RunHistory.read(disk);
+    }
+
+    /**
+     * Marks a directory as an older copy, because another node knows runs that it lacks. Every
+     * later start refuses it, also while no such node is up.
+     */
+    public static void markForgetful(Disk directory, String reason) throws IOException {
+        new DurableFile(directory, FORGETFUL_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Fails if a directory is {@linkplain #markForgetful marked} as an older copy. */
+    public static void checkNotForgetful(Disk directory) throws IOException {
+        Optional<byte[]> reason = new DurableFile(directory, FORGETFUL_FILE).read();
+        if (reason.isPresent()) {
+            throw new OlderCopyException(new String(reason.get(), StandardCharsets.UTF_8));
+        }
+    }
+
     /**
      * Returns whether the directory holds nothing that could be lost. That includes the identity of
      * a node that was stopped before it belonged to a cluster.
@@ -104,13 +129,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Saves the state that {@link #restore} needs. Call it right before a run is counted. */
+    /** Saves the state that {@link #restore} needs. Call it before the first write of a run. */
     void noteStateBeforeRun() throws IOException {
         isIdentityNew = identity().isEmpty();
-        earlierRuns =
-                isIdentityNew
-                        ? Optional.empty()
-                        : new DurableFile(disk, RunHistory.FILE_NAME).read();
+        earlierRuns = isIdentityNew ? Optional.empty() : runs();
     }
 
     /**
@@ -122,7 +144,9 @@ public final class DataDirectory implements AutoCloseable {
     public void restore(boolean isRefused) {
         try {
             if (earlierRuns.isPresent()) {
-                new DurableFile(disk, RunHistory.FILE_NAME).replace(earlierRuns.get());
+                if (!earlierRuns.equals(runs())) {
+                    earlierRuns.get().store(disk);
+                }
             } else if (isIdentityNew && isRefused && isUnused() && identity().isPresent()) {
                 deleteIdentity();
             }

@@ -14,12 +14,10 @@ import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeLogOptions;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskSpace;
-import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.Reserve;
 import dev.stator.storage.disk.VolatileDisk;
 import dev.stator.storage.identity.NodeIdentity;
-import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.identity.PeerRuns;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
@@ -31,15 +29,17 @@ import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalOptions;
 import dev.stator.storage.wal.WalVisitor;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of a node's locked data directory: its identity, its own runs, the known runs of other
@@ -47,16 +47,20 @@ import java.util.stream.Stream;
  * and is refused. So is a directory of which other nodes know later runs. A missing or damaged
  * store is refilled from the other nodes.
  *
+ * <p>All checks that can refuse a directory precede {@link #beginRun}, which is the first write
+ * unless the directory is empty.
+ *
  * <p>A node that hosts no replicas keeps only its identity and the runs. It writes no log, and its
  * empty store is in memory. Files from an earlier role stay untouched.
  */
 public final class NodeFiles implements AutoCloseable {
-    private static final String FORGETFUL_FILE = "forgetful";
-    private static final String WAL_DIRECTORY = "wal";
-    private static final String STORE_DIRECTORY = "store";
-    private static final String CHANGES_DIRECTORY = "changes";
+    static final String WAL_DIRECTORY = "wal";
+    static final String STORE_DIRECTORY = "store";
+    static final String CHANGES_DIRECTORY = "changes";
+    static final String BACKLOG_DIRECTORY = "backlog";
     private static final String RESERVE_DIRECTORY = "reserve";
-    private static final String BACKLOG_DIRECTORY = "backlog";
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeFiles.class);
 
     /** The budget of a change log that is kept in memory. */
     private static final long CHANGES_IN_MEMORY_BYTES = 64L << 20;
@@ -79,35 +83,65 @@ public final class NodeFiles implements AutoCloseable {
     private final boolean hostReplicas;
     private final RunHistory runs;
     private final PeerRuns peerRuns;
-    private NodeIdentity identity;
+    private final StoredIdentity identity;
+    private final OptionalLong lastGroupLost;
+
+    /** The ids of the groups of which the WAL had replicas at the start. */
+    private final Set<Long> loggedGroups;
 
     private NodeFiles(Disk directory, Optional<DataDirectory> locked, boolean hostReplicas)
             throws IOException {
         this.locked = locked;
         this.path = locked.map(DataDirectory::path);
+        this.freeSpace = path.filter(_ -> hostReplicas).map(FreeSpace::of);
+        this.failingDisk = directory;
+        this.hostReplicas = hostReplicas;
+        NodeIdentity found = NodeIdentity.openOrMint(directory, UUID.randomUUID());
+        this.identity = new StoredIdentity(directory, found);
         this.room =
                 new Room(
                         path.isPresent()
                                 ? Optional.of(new Reserve(path.get().resolve(RESERVE_DIRECTORY)))
-                                : Optional.empty());
-        this.freeSpace = path.filter(_ -> hostReplicas).map(FreeSpace::of);
-        this.failingDisk = directory;
+                                : Optional.empty(),
+                        identity::recordLevel);
         this.disk = new WaitingDisk(directory, room);
-        this.hostReplicas = hostReplicas;
-        this.identity = NodeIdentity.openOrMint(disk, UUID.randomUUID());
-        Optional<byte[]> forgetful = new DurableFile(disk, FORGETFUL_FILE).read();
-        if (forgetful.isPresent()) {
-            throw new OlderCopyException(new String(forgetful.get(), StandardCharsets.UTF_8));
-        }
-        this.runs = RunHistory.begin(disk, identity.initialized(), new SecureRandom().nextLong());
-        this.peerRuns = PeerRuns.open(disk);
+        DataDirectory.checkNotForgetful(directory);
+        this.runs = RunHistory.plan(directory, found.initialized(), new SecureRandom().nextLong());
+        this.peerRuns = PeerRuns.open(new WaitingDisk(directory, room.withoutWaiting()));
+        this.lastGroupLost =
+                hostReplicas ? Replacement.lastGroupLost(directory) : OptionalLong.empty();
+        this.loggedGroups =
+                path.isPresent() && hostReplicas
+                        ? DirectoryCheck.run(path.get(), directory, found)
+                        : Set.of();
     }
 
-    /** Opens a directory. An empty one gets a new identity. */
+    /** Opens a directory, and begins a run. An empty one gets a new identity. */
     public static NodeFiles open(Path directory) throws IOException {
+        NodeFiles files = check(directory);
+        try {
+            return files.beginRun();
+        } catch (IOException | RuntimeException e) {
+            files.restore();
+            files.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens a directory that is locked already, and begins a run.
+     *
+     * @param hostReplicas whether the node's roles let it host replicas
+     */
+    public static NodeFiles open(DataDirectory locked, boolean hostReplicas) throws IOException {
+        return check(locked, hostReplicas).beginRun();
+    }
+
+    /** Locks and checks a directory. Call {@link #beginRun} before anything is opened in it. */
+    public static NodeFiles check(Path directory) throws IOException {
         DataDirectory locked = DataDirectory.lock(directory);
         try {
-            return open(locked, true);
+            return check(locked, true);
         } catch (IOException | RuntimeException e) {
             locked.restore(true);
             locked.close();
@@ -115,14 +149,19 @@ public final class NodeFiles implements AutoCloseable {
         }
     }
 
-    /**
-     * Opens a directory that is locked already.
-     *
-     * @param hostReplicas whether the node's roles let it host replicas
-     */
-    public static NodeFiles open(DataDirectory locked, boolean hostReplicas) throws IOException {
+    private static NodeFiles check(DataDirectory locked, boolean hostReplicas) throws IOException {
         locked.noteStateBeforeRun();
         return new NodeFiles(withLosses(locked.disk()), Optional.of(locked), hostReplicas);
+    }
+
+    /**
+     * Records the present run, and returns these files. On a full disk a member of a cluster waits
+     * for room from here on. Any other node fails, because it can start elsewhere.
+     */
+    public NodeFiles beginRun() throws IOException {
+        room.setWaiting(failingDisk.list().contains(DataDirectory.GENESIS_FILE));
+        room.inFiles(failingDisk, () -> runs.store(failingDisk));
+        return this;
     }
 
     /** Undoes the writes of a start that was refused before any other node heard of it. */
@@ -164,11 +203,11 @@ public final class NodeFiles implements AutoCloseable {
 
     /** The same on a given disk in memory. */
     static NodeFiles inMemory(Disk disk) throws IOException {
-        return new NodeFiles(disk, Optional.empty(), true);
+        return new NodeFiles(disk, Optional.empty(), true).beginRun();
     }
 
     public NodeId nodeId() {
-        return nodeId(identity);
+        return nodeId(identity.recorded());
     }
 
     public static NodeId nodeId(NodeIdentity identity) {
@@ -203,7 +242,7 @@ public final class NodeFiles implements AutoCloseable {
         return new WaitingDisk(failingDisk, room.withoutWaiting());
     }
 
-    /** Returns the runs of this node, including the present one, which is already on disk. */
+    /** Returns the runs of this node, including the present one. */
     public RunHistory runs() {
         return runs;
     }
@@ -212,21 +251,27 @@ public final class NodeFiles implements AutoCloseable {
      * Returns the highest group id whose log may be lost with a replaced disk, see {@link
      * Replacement}.
      */
-    public OptionalLong lastGroupLost() throws IOException {
-        return hostReplicas ? Replacement.lastGroupLost(disk) : OptionalLong.empty();
+    public OptionalLong lastGroupLost() {
+        return lastGroupLost;
     }
 
-    /** Returns the known runs of other nodes. */
+    /** Returns whether this disk was replaced, and still lacks replicas that another node has. */
+    public boolean lacksReplicasOf(NodeFiles other) {
+        return lastGroupLost.isPresent()
+                && other.loggedGroups.stream()
+                        .anyMatch(group ->
+                                group <= lastGroupLost.getAsLong()
+                                        && !loggedGroups.contains(group));
+    }
+
+    /** Returns the known runs of other nodes. Its writes fail instead of waiting for room. */
     public PeerRuns peerRuns() {
         return peerRuns;
     }
 
-    /**
-     * Marks the directory as an older copy, because another node knows runs that it lacks. Every
-     * later start refuses it.
-     */
+    /** See {@link DataDirectory#markForgetful}. */
     public void markForgetful(String reason) throws IOException {
-        new DurableFile(disk(), FORGETFUL_FILE).replace(reason.getBytes(StandardCharsets.UTF_8));
+        DataDirectory.markForgetful(disk(), reason);
     }
 
     /** Returns the object through which writers wait for space on a full disk. */
@@ -238,18 +283,14 @@ public final class NodeFiles implements AutoCloseable {
     public SharedWal openWal(MemoryBudget memory, WalVisitor visitor) throws IOException {
         WalOptions options = WalOptions.DEFAULT.withSegmentsOf(memory.walSegmentBytes());
         Disk directory = disk.subdirectory(WAL_DIRECTORY);
-        return identity.initialized()
-                ? SharedWal.open(directory, identity.id(), options, visitor)
-                : SharedWal.create(directory, identity.id(), options);
+        return identity.recorded().initialized()
+                ? SharedWal.open(directory, identity.recorded().id(), options, visitor)
+                : SharedWal.create(directory, identity.recorded().id(), options);
     }
 
     public PartitionStore openStore(MemoryBudget memory) throws IOException {
         if (areInMemory()) {
             return new MemoryPartitionStore();
-        }
-        if (identity.initialized()) {
-            // Opening the store writes to it, and a start without a WAL is refused.
-            SharedWal.checkPresent(disk.subdirectory(WAL_DIRECTORY));
         }
         Path directory = path.get().resolve(STORE_DIRECTORY);
         RocksStoreOptions sized = StoreSizing.of(memory);
@@ -257,7 +298,7 @@ public final class NodeFiles implements AutoCloseable {
         return room.forFiles(
                 directory,
                 () ->
-                        identity.initialized()
+                        identity.recorded().initialized()
                                 ? ReplaceableStore.open(directory, options)
                                 : ReplaceableStore.create(directory, options));
     }
@@ -274,7 +315,7 @@ public final class NodeFiles implements AutoCloseable {
         Disk directory = hostReplicas ? disk.subdirectory(CHANGES_DIRECTORY) : new MemoryDisk();
         return ChangeLog.open(
                 directory,
-                identity.id(),
+                identity.recorded().id(),
                 ChangeLogOptions.keeping(StreamProperties.periods().retentionMillis(), budgetBytes),
                 onLoss);
     }
@@ -285,7 +326,9 @@ public final class NodeFiles implements AutoCloseable {
      */
     public Backlog openBacklog(ChangeLog changes, Consumer<String> onLoss) throws IOException {
         Disk directory =
-                hostReplicas ? failingDisk.subdirectory(BACKLOG_DIRECTORY) : new MemoryDisk();
+                hostReplicas
+                        ? room.forFiles(disk, () -> failingDisk.subdirectory(BACKLOG_DIRECTORY))
+                        : new MemoryDisk();
         return Backlog.open(directory, changes, onLoss);
     }
 
@@ -305,24 +348,31 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Records that WAL and store exist. After that, a missing one counts as lost. */
-    public synchronized void markInitialized() throws IOException {
-        if (!identity.initialized() && hostReplicas) {
-            identity = identity.markInitialized(disk);
+    public void markInitialized() throws IOException {
+        if (!identity.recorded().initialized() && hostReplicas) {
+            room.inFiles(disk, identity::markInitialized);
         }
     }
 
-    /** Returns the feature level of the directory's files. */
-    public synchronized int featureLevel() {
+    /** Returns the feature level in force. The directory's files have this one at most. */
+    public int featureLevel() {
         return identity.level();
     }
 
     /**
      * Records a higher feature level, so that older versions refuse the directory. Call it before
-     * anything of that level is written.
+     * anything of that level is written. On a full disk it returns at once, and all further writes
+     * wait until the level is recorded.
      */
-    public synchronized void raise(int level) throws IOException {
-        if (identity.level() < level) {
-            identity = identity.raise(disk, level);
+    public void raise(int level) throws IOException {
+        identity.raise(level);
+        try {
+            room.withoutWaiting().prepareWrites();
+        } catch (IOException e) {
+            if (!room.isLackedBy(e)) {
+                throw e;
+            }
+            LOG.warn("{} records feature level {} when its disk has room", disk, level);
         }
     }
 

@@ -113,7 +113,6 @@ final class EmbeddedNodes implements AutoCloseable {
             }
             zones.lose(zone, String.valueOf(failure.getValue().getMessage()));
         }
-        findUnfilled();
         for (Genesis.Founder member : genesis.members()) {
             if (zones.isVacant(member.name())) {
                 fill(member);
@@ -121,29 +120,6 @@ final class EmbeddedNodes implements AutoCloseable {
         }
         nodes.forEach(shared.transport()::add);
         nodes.forEach(NodeRuntime::start);
-    }
-
-    /** Marks the zones that were emptied before an earlier start and still lack replicas. */
-    private void findUnfilled() throws StartException {
-        for (Genesis.Founder member : genesis.members()) {
-            for (NodeRuntime node : nodes) {
-                if (node.nodeId().equals(member.node()) && lacksReplicas(node, member)) {
-                    zones.markUnfilled(member.name());
-                }
-            }
-        }
-    }
-
-    private boolean lacksReplicas(NodeRuntime node, Genesis.Founder member) throws StartException {
-        try {
-            boolean lacks = false;
-            for (NodeRuntime other : nodes) {
-                lacks |= node.lacksReplicasOf(other);
-            }
-            return lacks;
-        } catch (IOException e) {
-            throw StartFailures.ofDirectory(zones.directory(member.name()), e);
-        }
     }
 
     /**
@@ -258,7 +234,7 @@ final class EmbeddedNodes implements AutoCloseable {
                     isOver = true;
                 }
             } catch (IOException | RuntimeException e) {
-                if (!mayPass(e)) {
+                if (!mayPass(e) && !isClosing()) {
                     stayStopped(member, e);
                     isOver = true;
                 }
@@ -329,6 +305,7 @@ final class EmbeddedNodes implements AutoCloseable {
         }
         nodes.forEach(NodeRuntime::close);
         for (Thread restart : ending) {
+            restart.interrupt(); // It may wait for room.
             awaitEnd(restart); // The restart may have opened a directory again.
         }
         Set<NodeId> ofNodes = nodes.stream().map(NodeRuntime::nodeId).collect(Collectors.toSet());

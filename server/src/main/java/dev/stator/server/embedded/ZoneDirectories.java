@@ -51,6 +51,9 @@ final class ZoneDirectories {
     /** The zones that are still being filled from the others. */
     private final Set<String> unfilled = new LinkedHashSet<>();
 
+    /** Whether the zones have recorded their runs. Until then a start has written nothing. */
+    private boolean haveRunsBegun;
+
     ZoneDirectories(DataLocation data) {
         this.data = data;
     }
@@ -82,12 +85,40 @@ final class ZoneDirectories {
         Genesis genesis;
         try {
             genesis = openAndForm();
+            loseOlderCopies();
+            findUnfilled();
+            beginRuns(genesis);
         } catch (StartException refusal) {
             List.copyOf(files.values()).reversed().forEach(NodeFiles::restore);
             throw refusal;
         }
-        compareRuns();
+        introduceRuns();
         return genesis;
+    }
+
+    /** Marks the zones that were emptied before an earlier start and still lack replicas. */
+    private void findUnfilled() throws StartException {
+        for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
+            if (files.values().stream().anyMatch(zone.getValue()::lacksReplicasOf)) {
+                markUnfilled(zone.getKey());
+            }
+        }
+    }
+
+    private void beginRuns(Genesis genesis) throws StartException, InterruptedException {
+        Map<String, Outcome<NodeFiles>> outcomes =
+                SideBySide.open(
+                        List.copyOf(files.keySet()),
+                        zone -> Objects.requireNonNull(files.get(zone)).beginRun());
+        for (Map.Entry<String, Outcome<NodeFiles>> zone : outcomes.entrySet()) {
+            switch (zone.getValue()) {
+                case Outcome.Opened<NodeFiles>(var own) ->
+                        writeGenesis(zone.getKey(), own, genesis);
+                case Outcome.Failed<NodeFiles>(var cause) ->
+                        throw StartFailures.ofDirectory(directory(zone.getKey()), cause);
+            }
+        }
+        haveRunsBegun = true;
     }
 
     /**
@@ -213,7 +244,7 @@ final class ZoneDirectories {
 
     private NodeFiles open(String zone) throws IOException {
         return data instanceof DataLocation.Directory
-                ? NodeFiles.open(directory(zone))
+                ? NodeFiles.check(directory(zone))
                 : NodeFiles.inMemory();
     }
 
@@ -227,6 +258,9 @@ final class ZoneDirectories {
         vacant.remove(zone);
         NodeFiles own = files.remove(zone);
         if (own != null) {
+            if (!haveRunsBegun) {
+                own.restore();
+            }
             closeQuietly(own);
         }
         refuseTooFew();
@@ -306,9 +340,7 @@ final class ZoneDirectories {
         }
         Genesis genesis = known.orElseGet(this::newGenesis);
         for (Map.Entry<String, NodeFiles> node : List.copyOf(files.entrySet())) {
-            if (genesis.lists(node.getKey(), node.getValue().nodeId())) {
-                writeGenesis(node.getKey(), node.getValue(), genesis);
-            } else {
+            if (!genesis.lists(node.getKey(), node.getValue().nodeId())) {
                 lose(node.getKey(), "it is a new node's, not that of the member that was here");
             }
         }
@@ -352,35 +384,42 @@ final class ZoneDirectories {
      * Gives up every directory that is an older copy, which the runs known to the other zones
      * reveal.
      */
-    private void compareRuns() throws StartException {
-        for (String witness : List.copyOf(files.keySet())) {
-            Map<UUID, RunHistory> others = new LinkedHashMap<>();
-            Map<UUID, String> zones = new LinkedHashMap<>();
-            files.forEach((zone, node) -> {
-                if (!zone.equals(witness)) {
-                    UUID id = new UUID(node.nodeId().high(), node.nodeId().low());
-                    others.put(id, node.runs());
-                    zones.put(id, zone);
-                }
-            });
-            if (!admits(witness, others)) {
-                for (Map.Entry<UUID, String> other : zones.entrySet()) {
-                    UUID id = other.getKey();
-                    if (!admits(witness, Map.of(id, Objects.requireNonNull(others.get(id))))) {
-                        forget(other.getValue(), witness);
-                    }
-                }
+    private void loseOlderCopies() throws StartException {
+        for (String zone : List.copyOf(files.keySet())) {
+            NodeFiles own = Objects.requireNonNull(files.get(zone));
+            Optional<String> witness =
+                    files.entrySet().stream()
+                            .filter(other ->
+                                    other.getValue().peerRuns().isOlderCopy(idOf(own), own.runs()))
+                            .map(Map.Entry::getKey)
+                            .findFirst();
+            if (witness.isPresent()) {
+                forget(zone, witness.get());
             }
         }
     }
 
-    /** Returns whether a zone accepts the runs of others. A lost zone accepts all. */
-    private boolean admits(String zone, Map<UUID, RunHistory> runs) throws StartException {
-        NodeFiles node = files.get(zone);
-        try {
-            return node == null || node.peerRuns().admit(runs);
-        } catch (IOException e) {
-            throw StartFailures.ofDirectory(directory(zone), e);
+    private static UUID idOf(NodeFiles node) {
+        return new UUID(node.nodeId().high(), node.nodeId().low());
+    }
+
+    /** Has each zone record the runs of the others. */
+    private void introduceRuns() throws StartException {
+        for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
+            NodeFiles witness = zone.getValue();
+            Map<UUID, RunHistory> others = new LinkedHashMap<>();
+            files.values().forEach(node -> others.put(idOf(node), node.runs()));
+            others.remove(idOf(witness));
+            Path directory = directory(zone.getKey());
+            try {
+                Invariants.check(
+                        witness.room().forFiles(directory, () -> witness.peerRuns().admit(others)),
+                        "an older copy has begun a run",
+                        directory,
+                        others.keySet());
+            } catch (IOException e) {
+                throw StartFailures.ofDirectory(directory, e);
+            }
         }
     }
 

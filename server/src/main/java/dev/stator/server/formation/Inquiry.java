@@ -5,6 +5,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.storage.identity.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public sealed interface Inquiry {
      * @param namesake the node of that list which has the name that was asked for
      * @param activity of the namesake
      * @param zones of all nodes of the list
+     * @param lastRun the latest run of the namesake that the sender has heard of
      */
     record InCluster(
             String name,
@@ -43,7 +45,8 @@ public sealed interface Inquiry {
             long version,
             Optional<ClusterNode> namesake,
             Activity activity,
-            List<String> zones)
+            List<String> zones,
+            Optional<RunHistory> lastRun)
             implements Inquiry {}
 
     /** What one node hears of another. The order is that of the codes. */
@@ -80,6 +83,8 @@ public sealed interface Inquiry {
                 out.writeByte(List.of(Activity.values()).indexOf(answer.activity()));
                 out.writeVarint(answer.zones().size());
                 answer.zones().forEach(out::writeString);
+                out.writeVarint(answer.lastRun().map(RunHistory::incarnation).orElse(0L));
+                answer.lastRun().ifPresent(run -> out.writeFixed64(run.name()));
             }
         }
         return out.toByteArray();
@@ -114,12 +119,18 @@ public sealed interface Inquiry {
         for (int left = in.readCount(1); left > 0; left--) {
             zones.add(in.readString());
         }
+        long incarnation = in.readVarint();
+        Optional<RunHistory> lastRun =
+                incarnation > 0
+                        ? Optional.of(new RunHistory(incarnation, List.of(in.readFixed64())))
+                        : Optional.empty();
         return new InCluster(
                 name,
                 cluster,
                 named.version(),
                 named.nodes().stream().findFirst(),
                 Activity.values()[activity],
-                zones);
+                zones,
+                lastRun);
     }
 }

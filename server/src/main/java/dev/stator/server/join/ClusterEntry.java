@@ -1,5 +1,6 @@
 package dev.stator.server.join;
 
+import dev.stator.replication.NodeId;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
@@ -45,12 +46,27 @@ public final class ClusterEntry {
             welcome = new DiskReplacement(config, directory, hellos, check).run(rpc);
         } else {
             isUnlisted = check.run() == Standing.UNLISTED;
+            checkPlace();
         }
         NodeFiles files = NodeFiles.open(directory, config.self().roles().hostReplicas());
         if (welcome.isPresent()) {
             ClusterJoin.enter(files, welcome.get());
         }
         return files;
+    }
+
+    /** Checks the zone and the roles of a member. A node that joins has no place yet. */
+    private void checkPlace() throws StartException, IOException {
+        Optional<NodeId> self = directory.identity().map(NodeFiles::nodeId);
+        Optional<Genesis> genesis = directory.genesis();
+        if (self.isEmpty() || genesis.isEmpty()) {
+            return;
+        }
+        KnownNodes known = KnownNodes.open(directory.disk(), genesis.get());
+        boolean isListed = !isUnlisted && known.nameOf(self.get()).isPresent();
+        if (isListed || !config.whenEmpty().mayJoin()) {
+            known.checkPlaceOf(config, self.get());
+        }
     }
 
     /**

@@ -69,9 +69,17 @@ public final class Newcomers implements ClusterFormation.Reception {
                         ? CompletableFuture.completedFuture(Activity.RUNNING)
                         : namesake.map(known -> activityOf.apply(known.node()))
                                 .orElse(CompletableFuture.completedFuture(Activity.DISCONNECTED));
+        Optional<RunHistory> lastRun =
+                namesake.flatMap(known -> node.get().flatMap(own -> own.lastRunOf(known.node())));
         return activity.thenApply(heard ->
                 new Inquiry.InCluster(
-                        name, genesis.clusterId(), present.version(), namesake, heard, zones));
+                        name,
+                        genesis.clusterId(),
+                        present.version(),
+                        namesake,
+                        heard,
+                        zones,
+                        lastRun));
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.rpc.HelloSender;
 import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.identity.OlderCopyException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -120,7 +121,7 @@ final class StartCheck implements Standing.Check {
     }
 
     private Standing judge(StartRules rules, Map<Endpoint, String> others)
-            throws StartException, InterruptedException {
+            throws StartException, IOException, InterruptedException {
         List<InCluster> answers = askUntilCertain(rules, others);
         if (rules.refusal(answers).isPresent()) {
             Thread.sleep(CONFIRM_AFTER_MILLIS);
@@ -131,10 +132,31 @@ final class StartCheck implements Standing.Check {
         if (refusal.isPresent()) {
             throw new StartException(new StartFailure.NotInCluster(refusal.get()));
         }
+        if (rules.membership().isPresent()) {
+            refuseOlderCopy(rules, answers);
+        }
         if (rules.ofOwnCluster(answers).isEmpty()) {
             return isUnanswered ? Standing.UNCHECKED : Standing.UNKNOWN;
         }
         return rules.isListed(answers) ? Standing.LISTED : Standing.UNLISTED;
+    }
+
+    /** The mark is the one trace of this refusal: the witness may be down at the next start. */
+    private void refuseOlderCopy(StartRules rules, List<InCluster> answers) throws IOException {
+        DataDirectory.checkNotForgetful(directory.disk());
+        Optional<String> witness =
+                directory.runs().flatMap(runs -> rules.witnessOfLaterRun(answers, runs));
+        if (witness.isPresent()) {
+            String reason =
+                    "node '%s' knows runs of this node that are not in its directory"
+                            .formatted(witness.get());
+            try {
+                DataDirectory.markForgetful(directory.disk(), reason);
+            } catch (IOException e) {
+                LOG.error("the directory could not be marked as an older copy: {}", e.getMessage());
+            }
+            throw new OlderCopyException(reason);
+        }
     }
 
     /**

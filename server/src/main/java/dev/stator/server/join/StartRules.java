@@ -6,6 +6,7 @@ import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
 import dev.stator.server.formation.Inquiry.Activity;
 import dev.stator.server.formation.Inquiry.InCluster;
+import dev.stator.storage.identity.RunHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,20 @@ record StartRules(
                             .formatted(self().dataDir(), config.name()));
         }
         return runs ? namesake.map(this::runningNamesake) : stoppedNamesake(namesake.get());
+    }
+
+    /**
+     * Returns the name of a node that knows a run of the directory's node which these runs lack.
+     */
+    Optional<String> witnessOfLaterRun(List<InCluster> answers, RunHistory runs) {
+        return ofOwnCluster(answers).stream()
+                .filter(this::isListedBy)
+                .filter(answer ->
+                        answer.lastRun()
+                                .filter(last -> !runs.includes(last.incarnation(), last.name()))
+                                .isPresent())
+                .map(InCluster::name)
+                .findFirst();
     }
 
     /** Returns whether the newest list of nodes, of the answers or the directory, has the node. */

@@ -35,8 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -266,25 +264,6 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         return storage.lastGroup();
     }
 
-    /**
-     * Returns whether this node's disk was replaced and it still lacks replicas that another node
-     * has. Call it before either node is started.
-     */
-    public boolean lacksReplicasOf(NodeRuntime other) throws IOException {
-        OptionalLong lost = files.lastGroupLost();
-        Set<GroupId> own = recoveredGroups();
-        return lost.isPresent()
-                && other.recoveredGroups().stream()
-                        .anyMatch(
-                                group -> group.value() <= lost.getAsLong() && !own.contains(group));
-    }
-
-    private Set<GroupId> recoveredGroups() {
-        Set<GroupId> groups = new TreeSet<>();
-        shards.forEach(shard -> groups.addAll(shard.logged().groups()));
-        return groups;
-    }
-
     /** Returns the latest known run of another node. */
     public Optional<RunHistory> lastRunOf(NodeId peer) {
         return files.peerRuns().latest(new UUID(peer.high(), peer.low()));
@@ -292,14 +271,19 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     /**
      * Records the runs of a connecting node. Returns false if that node runs on an older copy of
-     * its directory, and so may have forgotten votes. It may wait for the disk.
+     * its directory, and so may have forgotten votes. It waits for a sync, but not for room.
+     *
+     * @throws IOException if the runs could not be recorded, which says nothing about the other
+     *     node
      */
-    public boolean admit(NodeId peer, RunHistory runs) {
+    public boolean admit(NodeId peer, RunHistory runs) throws IOException {
         try {
             return files.peerRuns().admit(Map.of(new UUID(peer.high(), peer.low()), runs));
         } catch (IOException e) {
-            fail(e);
-            return false;
+            if (!files.room().isLackedBy(e)) {
+                fail(e);
+            }
+            throw e;
         }
     }
 
@@ -321,7 +305,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     /**
-     * Records the feature level in force, and waits for the disk. An unknown level stops the node.
+     * Records the feature level in force, and waits for a sync. An unknown level stops the node.
      */
     public void raise(int level) {
         if (ended.get()) {

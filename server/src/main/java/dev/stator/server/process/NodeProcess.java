@@ -52,6 +52,7 @@ import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -429,7 +430,9 @@ final class NodeProcess implements RunningServer {
     }
 
     private void nodeFailed(Throwable cause) {
-        stop("the node has stopped: " + cause);
+        stop(
+                "the node has stopped: "
+                        + (cause instanceof UncheckedIOException ? cause.getMessage() : cause));
     }
 
     private void stop(String reason) {

@@ -86,8 +86,9 @@ public final class RpcServer implements AutoCloseable {
     public interface Admission {
         /**
          * @return false where the node has forgotten runs of itself that were heard of before
+         * @throws IOException where its run could not be recorded; it may try again
          */
-        boolean admit(NodeId node, RunHistory runs);
+        boolean admit(NodeId node, RunHistory runs) throws IOException;
     }
 
     /** The latest connection over which each node sends: one of another run takes its place. */
@@ -421,9 +422,9 @@ public final class RpcServer implements AutoCloseable {
                 ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
             Thread.ofVirtual()
                     .start(() -> {
-                        boolean admitted = own.admission().admit(messages.from(), messages.runs());
+                        Runnable answer = admission(ctx, messages, own);
                         try {
-                            ctx.executor().execute(() -> answer(ctx, messages, own, admitted));
+                            ctx.executor().execute(answer);
                         } catch (RejectedExecutionException ended) {
                             LOG.debug(
                                     "node {} has connected while this one stops", messages.from());
@@ -431,21 +432,22 @@ public final class RpcServer implements AutoCloseable {
                     });
         }
 
-        private void answer(
-                ChannelHandlerContext ctx,
-                Greeting.Messages messages,
-                Membership own,
-                boolean admitted) {
-            if (admitted) {
-                accept(ctx, messages, own);
-            } else {
-                refuse(
-                        ctx,
-                        Frames.FORGETFUL,
-                        messages.from(),
-                        "other nodes know runs of node "
-                                + messages.from()
-                                + " that are not in its directory");
+        /** Returns the answer, which the event loop has to give. */
+        private Runnable admission(
+                ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
+            NodeId from = messages.from();
+            try {
+                if (own.admission().admit(from, messages.runs())) {
+                    return () -> accept(ctx, messages, own);
+                }
+                String reason =
+                        "other nodes know runs of node %s that are not in its directory"
+                                .formatted(from);
+                return () -> refuse(ctx, Frames.FORGETFUL, from, reason);
+            } catch (IOException e) {
+                String reason =
+                        "the receiver cannot record the sender's new run: " + e.getMessage();
+                return () -> refuse(ctx, Frames.REFUSED, from, reason);
             }
         }
 

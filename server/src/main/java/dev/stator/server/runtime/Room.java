@@ -18,6 +18,7 @@ public final class Room {
     private static final Logger LOG = LoggerFactory.getLogger(Room.class);
 
     private final Optional<Reserve> reserve;
+    private final Action beforeWrites;
     private final AtomicInteger waitingStoreCalls = new AtomicInteger();
     private volatile boolean mayWait;
 
@@ -32,15 +33,25 @@ public final class Room {
     }
 
     public Room(Optional<Reserve> reserve) {
+        this(reserve, () -> {});
+    }
+
+    /**
+     * @param beforeWrites runs before all work, which fails or waits with it
+     */
+    public Room(Optional<Reserve> reserve, Action beforeWrites) {
         this.reserve = reserve;
+        this.beforeWrites = beforeWrites;
     }
 
     /** Returns one for work that takes the same reserve, and then fails. */
     public Room withoutWaiting() {
-        return new Room(reserve);
+        return new Room(reserve, beforeWrites);
     }
 
-    /** Says whether work waits for room. That of a node which starts or stops fails instead. */
+    /**
+     * Says whether work waits for room. That of a new node, or of one that stops, fails instead.
+     */
     public void setWaiting(boolean waits) {
         mayWait = waits;
     }
@@ -54,9 +65,10 @@ public final class Room {
         boolean isTold = false;
         while (true) {
             try {
+                beforeWrites.run();
                 return work.run();
             } catch (IOException e) {
-                if (!DiskSpace.isExhaustedBy(e)) {
+                if (!isLackedBy(e)) {
                     throw e;
                 }
                 if (reserve.isEmpty() || !reserve.get().release()) {
@@ -67,11 +79,34 @@ public final class Room {
         }
     }
 
+    /** The same without a result. */
+    public void inFiles(Object writer, Action action) throws IOException {
+        forFiles(
+                writer,
+                () -> {
+                    action.run();
+                    return action;
+                });
+    }
+
+    /** Runs only what has to precede all writes. */
+    public void prepareWrites() throws IOException {
+        inFiles("the data directory", () -> {});
+    }
+
+    /** Returns whether work has failed for want of room. */
+    public boolean isLackedBy(IOException failure) {
+        return failure instanceof StoreFullException
+                || DiskSpace.isExhaustedBy(failure)
+                || reserve.filter(files -> files.wouldHelp(failure)).isPresent();
+    }
+
     /**
      * Runs a call of the store. The store repeats its error until it has recovered, so the reserve
      * is not released for each error, but by {@link SpaceKeeper} as far as the store needs it.
      */
     <T> T forStore(Work<T> work) throws IOException {
+        prepareWrites();
         boolean waits = false;
         try {
             while (true) {

@@ -93,6 +93,8 @@ public final class SpaceKeeper implements AutoCloseable {
         free.keepBesides(stored.compactionBytes(), missingBytes);
         if (free.isLow()) {
             log.shrink(disk.freeBytes());
+        } else {
+            room.withoutWaiting().prepareWrites(); // An idle node has no write that would do so.
         }
     }
 

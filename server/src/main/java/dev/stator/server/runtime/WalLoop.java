@@ -120,7 +120,12 @@ public final class WalLoop implements RecordLog {
             }
             wal.close();
         } catch (IOException e) {
-            onFailure.accept(new UncheckedIOException(e));
+            onFailure.accept(
+                    new UncheckedIOException(
+                            "the write-ahead log could not be written or synced ("
+                                    + e.getMessage()
+                                    + "): check the disk, then start the node again",
+                            e));
         } catch (RuntimeException | Error e) {
             onFailure.accept(e);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
@@ -16,15 +17,20 @@ import dev.stator.server.memory.MemoryBudget;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
+import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.ForwardingDisk;
 import dev.stator.storage.disk.ForwardingFile;
 import dev.stator.storage.disk.MemoryDisk;
+import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.identity.PeerRuns;
+import dev.stator.storage.identity.RunHistory;
 import dev.stator.storage.wal.SharedWal;
 import dev.stator.storage.wal.WalFailedException;
 import dev.stator.storage.wal.WalVisitor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,11 +43,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class FullNodeFilesTest {
     private static final GroupId GROUP = new GroupId(7);
+    private static final MemoryBudget MEMORY = new MemoryBudget(4L << 30, 2L << 30, 1);
 
     /** Of so many next writes each finds no room. */
     private final AtomicInteger failingWrites = new AtomicInteger();
 
     private final AtomicInteger failingSyncs = new AtomicInteger();
+    private final Disk directory = new FullDisk(new MemoryDisk());
     private NodeFiles files;
 
     private final class FullDisk extends ForwardingDisk {
@@ -80,7 +88,7 @@ class FullNodeFilesTest {
 
     @BeforeEach
     void open() throws IOException {
-        files = NodeFiles.inMemory(new FullDisk(new MemoryDisk()));
+        files = NodeFiles.inMemory(directory);
         files.room().setWaiting(true);
     }
 
@@ -135,13 +143,58 @@ class FullNodeFilesTest {
         }
     }
 
+    /** An event loop raises the level. */
+    @Test
+    void aHigherLevelCountsAtOnceAndIsRecordedBeforeTheNextWrite() throws IOException {
+        try (SharedWal wal = files.openWal(MEMORY, new Unread())) {
+            failingWrites.set(3);
+
+            files.raise(FeatureLevel.HIGHEST);
+
+            assertThat(failingWrites).as("one write was tried").hasValue(2);
+            assertThat(files.featureLevel()).isEqualTo(FeatureLevel.HIGHEST);
+            assertThat(recordedLevel()).isEqualTo(FeatureLevel.FIRST);
+
+            wal.append(GROUP.value(), true, new byte[] {7});
+            wal.sync();
+            assertThat(recordedLevel()).isEqualTo(FeatureLevel.HIGHEST);
+        }
+    }
+
+    private int recordedLevel() throws IOException {
+        return NodeIdentity.read(directory).orElseThrow().level();
+    }
+
+    @Test
+    void aRunOfAnotherNodeThatFindsNoRoomFailsAloneAndIsRecordedLater() throws IOException {
+        UUID peer = new UUID(0, 2);
+        Map<UUID, RunHistory> runs = Map.of(peer, new RunHistory(1, List.of(11L)));
+        failingWrites.set(1);
+
+        assertThatThrownBy(() -> files.peerRuns().admit(runs)).hasMessageContaining("No space");
+        assertThat(files.peerRuns().admit(runs)).isTrue();
+
+        assertThat(PeerRuns.open(directory).latest(peer)).isPresent();
+    }
+
+    @Test
+    void theStartOfAMemberWaitsForRoomAndThatOfANewNodeFails() throws IOException {
+        failingWrites.set(1);
+        assertThatThrownBy(() -> NodeFiles.inMemory(directory)).hasMessageContaining("No space");
+
+        new DurableFile(directory, DataDirectory.GENESIS_FILE).replace(new byte[0]);
+        failingWrites.set(1);
+        failingSyncs.set(1);
+        assertThat(NodeFiles.inMemory(directory).runs().incarnation()).isEqualTo(2);
+    }
+
     private static LogEntry entry(long lsn) {
         return new LogEntry(lsn, Ballot.NONE, LogEntry.Kind.COMMAND, new byte[] {7});
     }
 
     @Test
     void theWalRepeatsAWriteButFailsForGoodWithASync() throws IOException {
-        try (SharedWal wal = files.openWal(new MemoryBudget(4L << 30, 2L << 30, 1), new Unread())) {
+        try (SharedWal wal = files.openWal(MEMORY, new Unread())) {
             failingWrites.set(1);
             wal.append(GROUP.value(), true, new byte[] {7});
             wal.sync();
@@ -154,7 +207,7 @@ class FullNodeFilesTest {
         }
     }
 
-    private static final class Unread implements WalVisitor {
+    static final class Unread implements WalVisitor {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {}
 

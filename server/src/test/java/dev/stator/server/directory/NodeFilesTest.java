@@ -3,6 +3,8 @@ package dev.stator.server.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.server.directory.FullNodeFilesTest.Unread;
+import dev.stator.server.memory.MemoryBudget;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.identity.OlderCopyException;
 import dev.stator.storage.identity.RunHistory;
@@ -17,6 +19,7 @@ class NodeFilesTest {
 
     private RunHistory run() throws IOException {
         try (NodeFiles files = NodeFiles.open(directory)) {
+            files.openWal(new MemoryBudget(4L << 30, 2L << 30, 1), new Unread()).close();
             files.markInitialized();
             return files.runs();
         }

@@ -23,6 +23,7 @@ import dev.stator.server.process.ClusterLauncher;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.disk.FileHeader;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
@@ -108,6 +109,17 @@ class LostZoneTest {
         assertThat(refusal(directory, 0)).isInstanceOf(StartFailure.DamagedDirectory.class);
     }
 
+    @Test
+    void twoDamagedLogsRefuseTheStartBeforeAnyZoneIsOpened() throws Exception {
+        for (String zone : List.of("zone-b", "zone-c")) {
+            Path segment = directory.resolve(zone).resolve("wal/000000000001.wal");
+            byte[] content = Files.readAllBytes(segment);
+            content[FileHeader.BYTES + 1] ^= 1;
+            Files.write(segment, content);
+        }
+        assertThat(refusal(directory, 0)).asString().contains("the write-ahead log is corrupt");
+    }
+
     private void assertServesWithout(String zone) throws Exception {
         try (RunningServer server = start()) {
             assertThat(server.warnings())
@@ -186,9 +198,7 @@ class LostZoneTest {
             Replacement.prepare(disk, node, new RunHistory(1_000, List.of(1L)), 1);
         }
         delete(directory.resolve("zone-a"));
-        assertThatThrownBy(this::start)
-                .isInstanceOf(StartException.class)
-                .hasMessageContaining("zone b had not got all data back");
+        assertThat(refusal(directory, 0)).asString().contains("zone b had not got all data back");
     }
 
     @Test
@@ -209,9 +219,13 @@ class LostZoneTest {
         byte[] older = Files.readAllBytes(runs);
         start().close();
         Files.write(runs, older);
+        Map<Path, String> before = DirectoryContent.of(directory.resolve("zone-c"));
         for (int i = 0; i < 2; i++) {
             assertServesWithout("c");
         }
+        Map<Path, String> after = DirectoryContent.of(directory.resolve("zone-c"));
+        assertThat(after.remove(runs.resolveSibling("forgetful"))).isNotNull();
+        assertThat(after).isEqualTo(before);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.NodeId;
+import dev.stator.storage.identity.RunHistory;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +22,8 @@ class InquiryTest {
                     7,
                     Optional.of(new ClusterNode(new NodeId(3, 4), "z", "a", "h:1", false)),
                     Inquiry.Activity.RUNNING,
-                    List.of("y", "z"));
+                    List.of("y", "z"),
+                    Optional.of(new RunHistory(5, List.of(6L))));
 
     private static void assertBytes(Inquiry inquiry, String hex) {
         assertThat(HexFormat.of().formatHex(inquiry.encode())).isEqualTo(hex);
@@ -35,7 +37,8 @@ class InquiryTest {
         assertBytes(
                 ANSWER,
                 "4a0162000000000000000100000000000000021c010701"
-                        + "00000000000000030000000000000004017a016103683a310002020179017a");
+                        + "00000000000000030000000000000004017a016103683a310002020179017a"
+                        + "050000000000000006");
     }
 
     @Test

@@ -362,9 +362,8 @@ class NodeRuntimeTest {
         open(NodeFiles.open(directory)).close();
         Files.delete(directory.resolve("wal/000000000001.wal"));
 
-        try (NodeFiles files = NodeFiles.open(directory)) {
-            assertThatThrownBy(() -> open(files).close()).isInstanceOf(CorruptWalException.class);
-        }
+        assertThatThrownBy(() -> NodeFiles.open(directory).close())
+                .isInstanceOf(CorruptWalException.class);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.stator.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -21,6 +22,7 @@ import dev.stator.server.launch.StartFailure;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
+import dev.stator.storage.disk.FileHeader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -36,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -312,6 +315,85 @@ class OperatorSlipsTest {
         Files.move(root.resolve("wal-aside"), log);
 
         new Start("b1").succeeds();
+    }
+
+    /** Runs a check while a file has other content, or exists at all. */
+    private static void withFile(Path file, byte[] content, ThrowingCallable check)
+            throws Throwable {
+        Optional<byte[]> before =
+                Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
+        Files.write(file, content);
+        try {
+            check.call();
+        } finally {
+            Files.delete(file);
+            if (before.isPresent()) {
+                Files.write(file, before.get());
+            }
+        }
+    }
+
+    private static ThrowingCallable failsWith(Start start, String reason) {
+        return () -> assertThat(start.failure()).asString().contains(reason);
+    }
+
+    @Test
+    void damageThatRefusesAStartIsFoundBeforeAnythingIsWritten() throws Throwable {
+        stop("c1");
+        Start start = new Start("c1");
+        Path own = start.directory;
+        // An opening would delete these remains of an earlier run.
+        Files.write(own.resolve("wal/000000000009.wal.new"), new byte[1]);
+        Files.write(own.resolve("store/incoming-1"), new byte[1]);
+        Files.write(own.resolve("store/000002.sst.trash"), new byte[1]);
+        Files.write(Files.createDirectories(own.resolve("reserve")).resolve("99"), new byte[1]);
+        Path segment = own.resolve("wal/000000000001.wal");
+        byte[] flipped = Files.readAllBytes(segment);
+        flipped[FileHeader.BYTES + 1] ^= 1;
+        try {
+            withFile(segment, flipped, failsWith(start, "the write-ahead log is corrupt"));
+            withFile(
+                    own.resolve("changes/notes"),
+                    new byte[1],
+                    failsWith(start, "no file of a change log"));
+            withFile(own.resolve("peers"), new byte[1], failsWith(start, "peers"));
+
+            Path current = own.resolve("store/CURRENT");
+            Files.move(current, own.resolve("store/aside"));
+            Files.createDirectory(current);
+            assertThat(start.failure()).asString().contains("the store failed opening");
+            Files.delete(current);
+            Files.move(own.resolve("store/aside"), current);
+        } finally {
+            start.succeeds();
+        }
+    }
+
+    @Test
+    void anOlderCopyGetsItsMarkAndNothingElse() throws Throwable {
+        Start start = new Start("c1");
+        Path runs = start.directory.resolve("incarnation");
+        Path mark = start.directory.resolve("forgetful");
+        byte[] older = Files.readAllBytes(runs);
+        stop("c1");
+        start.succeeds();
+        stop("c1");
+
+        withFile(
+                runs,
+                older,
+                () -> {
+                    Map<Path, String> before = DirectoryContent.of(start.directory);
+                    assertThatThrownBy(() -> new NodeProcess(start.config(), 1).close())
+                            .hasMessageContaining("it is an older copy");
+                    Map<Path, String> after = DirectoryContent.of(start.directory);
+                    assertThat(after.remove(mark)).isNotNull();
+                    assertThat(after).isEqualTo(before);
+                    assertThat(start.failure()).asString().contains("it is an older copy");
+                });
+
+        Files.delete(mark);
+        start.succeeds();
     }
 
     private static void copyIntoOtherCluster(Path own, Path foreign) throws IOException {

@@ -359,6 +359,28 @@ class RpcTransportTest {
     }
 
     @Test
+    void aNodeWhoseRunCannotBeRecordedIsNoOlderCopyAndTriesAgain() throws IOException {
+        AtomicInteger attempts = new AtomicInteger();
+        RpcServer server = new RpcServer(ANY_PORT, io(PATIENT));
+        parts.push(server);
+        server.onMessage(
+                CLUSTER,
+                TWO,
+                (_, _) -> {
+                    if (attempts.incrementAndGet() == 1) {
+                        throw new IOException("No space left on device");
+                    }
+                    return true;
+                },
+                (envelope, _) -> received.add(envelope));
+
+        connect(transport(server.address(), PATIENT));
+
+        assertThat(attempts).hasValueGreaterThan(1);
+        assertThat(forgotten).hasValue(0);
+    }
+
+    @Test
     void aConnectionOfALaterRunEndsThatOfTheEarlierOne() throws IOException {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
         connect(transport(server.address(), PATIENT));

@@ -188,6 +188,7 @@ class WalLoopTest {
             write(loop, 0, groupOf(0), record(false, 10));
             assertThat(failure.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS))
                     .isInstanceOf(UncheckedIOException.class)
+                    .hasMessageContaining("the write-ahead log could not be written or synced")
                     .hasCauseInstanceOf(IOException.class)
                     .cause()
                     .isNotInstanceOf(WalFailedException.class);

@@ -102,6 +102,17 @@ public final class ChangeLog implements AutoCloseable {
         return log;
     }
 
+    /** Fails as {@link #open} does for a foreign file or another version's, and changes nothing. */
+    public static void check(Disk disk) throws IOException {
+        for (String name : disk.list()) {
+            if (!ChangeFile.Name.isUnfinished(name)) {
+                try (DiskFile file = disk.open(ChangeFile.Name.parse(name).toString())) {
+                    ChangeFile.checkVersion(file);
+                }
+            }
+        }
+    }
+
     // ---- Opening
 
     private void load() throws IOException {

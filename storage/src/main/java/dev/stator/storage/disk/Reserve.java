@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -23,7 +24,13 @@ public final class Reserve {
     private final Path directory;
     private final TreeSet<Path> files = new TreeSet<>();
 
-    /** Takes over the files of an earlier run. The directory is created with the first file. */
+    /** The files that an earlier run has not completed. */
+    private final List<Path> unfinished = new ArrayList<>();
+
+    /**
+     * Takes over the files of an earlier run, and changes nothing. The directory is created with
+     * the first file.
+     */
     public Reserve(Path directory) throws IOException {
         this.directory = directory;
         if (Files.isDirectory(directory)) {
@@ -35,7 +42,7 @@ public final class Reserve {
                 if (Files.size(file) == FILE_BYTES) {
                     files.add(file);
                 } else {
-                    Files.delete(file);
+                    unfinished.add(file);
                 }
             }
         }
@@ -47,6 +54,7 @@ public final class Reserve {
 
     /** Adds a file. To be called by one thread. */
     public void grow() throws IOException {
+        deleteUnfinished();
         Files.createDirectories(directory);
         int number = 0;
         while (Files.exists(directory.resolve(Integer.toString(number)))) {
@@ -85,10 +93,27 @@ public final class Reserve {
 
     /** Deletes a file, and returns false where none is left. */
     public synchronized boolean release() throws IOException {
+        if (deleteUnfinished()) {
+            return true;
+        }
         Path file = files.pollLast();
         if (file != null) {
             Files.deleteIfExists(file);
         }
         return file != null;
+    }
+
+    /** Returns whether there were any. */
+    private synchronized boolean deleteUnfinished() throws IOException {
+        boolean hadAny = !unfinished.isEmpty();
+        while (!unfinished.isEmpty()) {
+            Files.deleteIfExists(unfinished.removeLast());
+        }
+        return hadAny;
+    }
+
+    /** Returns whether a write to the reserve's disk has failed for want of room. */
+    public boolean wouldHelp(IOException failure) {
+        return DiskSpace.isExhaustedBy(failure, directory);
     }
 }

@@ -26,7 +26,11 @@ public final class PeerRuns {
     private static final int PEER_BYTES = 4 * Long.BYTES;
 
     private final DurableFile file;
-    private final SortedMap<UUID, Run> latest = new TreeMap<>();
+
+    /**
+     * What the file holds. The map is replaced and never changed, so no reader waits for a disk.
+     */
+    private volatile SortedMap<UUID, Run> latest = new TreeMap<>();
 
     private record Run(long incarnation, long name) {}
 
@@ -46,35 +50,41 @@ public final class PeerRuns {
     /**
      * Notes, durably, the present runs of other nodes.
      *
-     * @return whether they are what they were; where one is not, nothing is noted
+     * @return whether they are what they were; where one is not, or the write fails, nothing is
+     *     noted
      */
     public synchronized boolean admit(Map<UUID, RunHistory> nodes) throws IOException {
-        boolean news = false;
+        SortedMap<UUID, Run> noted = new TreeMap<>(latest);
         for (Map.Entry<UUID, RunHistory> node : nodes.entrySet()) {
-            Run known = latest.get(node.getKey());
-            if (known != null && !node.getValue().includes(known.incarnation, known.name)) {
+            RunHistory runs = node.getValue();
+            if (isOlderCopy(node.getKey(), runs)) {
                 return false;
             }
-            news |= known == null || known.incarnation < node.getValue().incarnation();
+            noted.put(node.getKey(), new Run(runs.incarnation(), runs.name()));
         }
-        if (news) {
-            nodes.forEach(
-                    (node, runs) -> latest.put(node, new Run(runs.incarnation(), runs.name())));
-            file.replace(encode());
+        if (!noted.equals(latest)) {
+            file.replace(encode(noted));
+            latest = noted;
         }
         return true;
     }
 
+    /** Returns whether a node's runs lack the one that was last heard of. It writes nothing. */
+    public boolean isOlderCopy(UUID node, RunHistory runs) {
+        Run known = latest.get(node);
+        return known != null && !runs.includes(known.incarnation, known.name);
+    }
+
     /** The latest run of another node that was heard of. */
-    public synchronized Optional<RunHistory> latest(UUID node) {
+    public Optional<RunHistory> latest(UUID node) {
         return Optional.ofNullable(latest.get(node))
                 .map(run -> new RunHistory(run.incarnation, List.of(run.name)));
     }
 
-    private byte[] encode() {
-        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + latest.size() * PEER_BYTES);
+    private static byte[] encode(SortedMap<UUID, Run> runs) {
+        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + runs.size() * PEER_BYTES);
         bytes.putInt(CONTENT_VERSION);
-        latest.forEach((node, run) ->
+        runs.forEach((node, run) ->
                 bytes.putLong(node.getMostSignificantBits())
                         .putLong(node.getLeastSignificantBits())
                         .putLong(run.incarnation)

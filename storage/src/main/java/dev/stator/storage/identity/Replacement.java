@@ -60,7 +60,7 @@ public final class Replacement {
                         .putLong(lastGroup)
                         .array();
         new DurableFile(directory, FILE_NAME).replace(content);
-        new DurableFile(directory, RunHistory.FILE_NAME).replace(lastRun.encode());
+        lastRun.store(directory);
         NodeIdentity identity = new NodeIdentity(node, false, LEVEL);
         new DurableFile(directory, NodeIdentity.FILE_NAME).replace(identity.encode());
     }

@@ -43,17 +43,30 @@ public record RunHistory(long incarnation, List<Long> names) {
      */
     public static RunHistory begin(Disk dataDirectory, boolean initialized, long name)
             throws IOException {
-        DurableFile file = new DurableFile(dataDirectory, FILE_NAME);
-        Optional<byte[]> content = file.read();
-        if (content.isEmpty() && initialized) {
+        RunHistory begun = plan(dataDirectory, initialized, name);
+        begun.store(dataDirectory);
+        return begun;
+    }
+
+    /** Returns what {@link #begin} would, and writes nothing. */
+    public static RunHistory plan(Disk dataDirectory, boolean initialized, long name)
+            throws IOException {
+        Optional<RunHistory> earlier = read(dataDirectory);
+        if (earlier.isEmpty() && initialized) {
             throw new DamagedFileException(FILE_NAME, "it is missing");
         }
-        RunHistory begun =
-                content.isEmpty()
-                        ? new RunHistory(1, List.of(name))
-                        : decode(content.get()).next(name);
-        file.replace(begun.encode());
-        return begun;
+        return earlier.map(runs -> runs.next(name)).orElse(new RunHistory(1, List.of(name)));
+    }
+
+    /** Returns the runs that a directory has recorded, or empty if it has none. */
+    public static Optional<RunHistory> read(Disk dataDirectory) throws IOException {
+        Optional<byte[]> content = new DurableFile(dataDirectory, FILE_NAME).read();
+        return content.isPresent() ? Optional.of(decode(content.get())) : Optional.empty();
+    }
+
+    /** Records these runs durably. No other node may hear of the present one before that. */
+    public void store(Disk dataDirectory) throws IOException {
+        new DurableFile(dataDirectory, FILE_NAME).replace(encode());
     }
 
     private RunHistory next(long name) {

@@ -122,16 +122,20 @@ public final class SharedWal implements AutoCloseable {
      * an earlier first start left that came to no record is taken over.
      */
     public static SharedWal create(Disk disk, UUID node, WalOptions options) throws IOException {
+        checkUnused(disk, node);
         Segment.deleteUnfinished(disk);
         if (Segment.numbers(disk).isEmpty()) {
             Segment.create(disk, node, Segment.FIRST, null);
         }
-        SharedWal wal = open(disk, node, options, new NothingExpected());
-        if (wal.recovery.records() > 0) {
-            wal.close();
+        return open(disk, node, options, new NothingExpected());
+    }
+
+    /** Fails as {@link #create} does, and changes nothing. */
+    public static void checkUnused(Disk disk, UUID node) throws IOException {
+        if (!Segment.numbers(disk).isEmpty()
+                && new WalReplay(disk, node, new NothingExpected()).read() > 0) {
             throw new IOException("the log of a node that never started holds records");
         }
-        return wal;
     }
 
     /**
@@ -145,9 +149,12 @@ public final class SharedWal implements AutoCloseable {
         return new SharedWal(disk, node, options, new WalReplay(disk, node, visitor).run());
     }
 
-    /** Fails as {@link #open} does where the directory has no log, and changes nothing. */
-    public static void checkPresent(Disk disk) throws IOException {
-        WalReplay.segmentsOf(disk);
+    /**
+     * Reads the log and fails as {@link #open} does, but changes nothing. The visitor's records
+     * need not be durable.
+     */
+    public static void check(Disk disk, UUID node, WalVisitor visitor) throws IOException {
+        new WalReplay(disk, node, visitor).read();
     }
 
     /** What opening the log found. */

@@ -4,6 +4,7 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -46,18 +47,12 @@ final class WalReplay {
         this.visitor = visitor;
     }
 
-    /** Returns the numbers of the log's segments, of which there is one at least. */
-    static List<Long> segmentsOf(Disk disk) throws IOException {
+    /** Replays the log, and returns the number of its records. It changes nothing. */
+    long read() throws IOException {
         List<Long> found = Segment.numbers(disk);
         if (found.isEmpty()) {
             throw new CorruptWalException(Segment.name(Segment.FIRST), 0, "the log has no segment");
         }
-        return found;
-    }
-
-    Result run() throws IOException {
-        Segment.deleteUnfinished(disk);
-        List<Long> found = segmentsOf(disk);
         long newest = found.getLast();
         long oldest = oldestWithoutGap(found);
         for (long number = oldest; number <= newest && active == null; number++) {
@@ -67,14 +62,21 @@ final class WalReplay {
             throw missing(newest + 1);
         }
         checkFirst(found, oldest);
-        for (long number : found) {
-            if (number < first || number > active.number) {
+        return records;
+    }
+
+    Result run() throws IOException {
+        read();
+        ActiveSegment last = Objects.requireNonNull(active);
+        Segment.deleteUnfinished(disk);
+        for (long number : Segment.numbers(disk)) {
+            if (number < first || number > last.number) {
                 disk.delete(Segment.name(number));
             }
         }
         disk.syncDirectory();
-        settle(active);
-        return new Result(first, active, groups, new WalRecovery(records, tornTail));
+        settle(last);
+        return new Result(first, last, groups, new WalRecovery(records, tornTail));
     }
 
     private static long oldestWithoutGap(List<Long> numbers) {

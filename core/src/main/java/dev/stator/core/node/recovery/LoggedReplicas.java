@@ -19,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -117,11 +116,6 @@ public final class LoggedReplicas {
     public void checkIntroduced() {
         Invariants.check(
                 unintroduced.isEmpty(), "the log speaks of replicas that it does not introduce");
-    }
-
-    /** Returns the groups of which the WAL has replicas. It is empty once the shard has started. */
-    public Set<GroupId> groups() {
-        return replicas.keySet();
     }
 
     public Collection<Logged> replicas() {
