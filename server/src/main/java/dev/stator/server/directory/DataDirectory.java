@@ -142,6 +142,8 @@ public final class DataDirectory implements AutoCloseable {
      * @param isRefused whether it is certain that no cluster has accepted a new identity
      */
     public void restore(boolean isRefused) {
+        // A stop interrupts the start, and a file closes when an interrupted thread uses it.
+        boolean wasInterrupted = Thread.interrupted();
         try {
             if (earlierRuns.isPresent()) {
                 if (!earlierRuns.equals(runs())) {
@@ -158,6 +160,10 @@ public final class DataDirectory implements AutoCloseable {
             LOG.debug("{} stays: it is not empty", inUse.getFile());
         } catch (IOException e) {
             LOG.warn("{} keeps traces of this start: {}", path(), StartFailures.describe(e));
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

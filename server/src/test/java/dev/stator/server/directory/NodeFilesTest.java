@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.server.directory.FullNodeFilesTest.Unread;
+import dev.stator.server.launch.DirectoryContent;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.identity.OlderCopyException;
@@ -11,6 +12,7 @@ import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +34,18 @@ class NodeFilesTest {
         assertThat(second.incarnation()).isEqualTo(first.incarnation() + 1);
         assertThat(second.includes(first.incarnation(), first.name())).isTrue();
         assertThat(second.name()).isNotEqualTo(first.name());
+    }
+
+    @Test
+    void aStartThatIsStoppedLeavesNoTrace() throws IOException {
+        run();
+        Map<Path, String> before = DirectoryContent.of(directory);
+        try (NodeFiles files = NodeFiles.open(directory)) {
+            Thread.currentThread().interrupt();
+            files.restore();
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(DirectoryContent.of(directory)).isEqualTo(before);
     }
 
     @Test

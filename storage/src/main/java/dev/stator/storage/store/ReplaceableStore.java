@@ -153,7 +153,8 @@ public final class ReplaceableStore implements PartitionStore {
         try {
             return opener.openSound();
         } catch (CorruptStoreException e) {
-            throw new StoreException(e.getMessage(), e); // Only a start salvages a closed store.
+            // Only a start salvages a closed store.
+            throw new StoreException("the store does not open again: " + e.getMessage(), e);
         }
     }
 
