@@ -9,6 +9,7 @@ import dev.stator.server.formation.JoinMessage;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.rpc.HelloSender;
 import dev.stator.server.rpc.RpcServer;
+import dev.stator.storage.disk.Disk;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -59,14 +60,14 @@ public final class ClusterEntry {
     private void checkPlace() throws StartException, IOException {
         Optional<NodeId> self = directory.identity().map(NodeFiles::nodeId);
         Optional<Genesis> genesis = directory.genesis();
-        if (self.isEmpty() || genesis.isEmpty()) {
-            return;
+        if (self.isPresent() && genesis.isPresent() && !joins(directory.disk(), self.get())) {
+            KnownNodes.open(directory.disk(), genesis.get()).checkPlaceOf(config, self.get());
         }
-        KnownNodes known = KnownNodes.open(directory.disk(), genesis.get());
-        boolean isListed = !isUnlisted && known.nameOf(self.get()).isPresent();
-        if (isListed || !config.whenEmpty().mayJoin()) {
-            known.checkPlaceOf(config, self.get());
-        }
+    }
+
+    private boolean joins(Disk disk, NodeId self) throws IOException {
+        return config.whenEmpty().mayJoin()
+                && (isUnlisted || ClusterJoin.isNeeded(config, disk, self));
     }
 
     /**
@@ -76,7 +77,7 @@ public final class ClusterEntry {
      */
     public Entered enter(NodeFiles files, int shards)
             throws StartException, IOException, InterruptedException {
-        if (config.whenEmpty().mayJoin() && (isUnlisted || ClusterJoin.isNeeded(config, files))) {
+        if (joins(files.disk(), files.nodeId())) {
             new ClusterJoin(config, files, hellos).run(rpc, check);
         }
         ClusterFormation formation = new ClusterFormation(config, files, hellos, shards);

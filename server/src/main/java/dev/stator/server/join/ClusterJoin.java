@@ -12,6 +12,7 @@ import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.rpc.HelloSender;
 import dev.stator.server.rpc.RpcServer;
+import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import java.io.IOException;
 import java.util.Optional;
@@ -45,12 +46,12 @@ public final class ClusterJoin {
      * node whose new roles would lose its replicas has to join too. Those roles are valid only
      * after a removal, of which the node may not have heard.
      */
-    static boolean isNeeded(NodeConfig config, NodeFiles files) throws IOException {
-        Optional<byte[]> genesis = new DurableFile(files.disk(), DataDirectory.GENESIS_FILE).read();
+    static boolean isNeeded(NodeConfig config, Disk disk, NodeId self) throws IOException {
+        Optional<byte[]> genesis = new DurableFile(disk, DataDirectory.GENESIS_FILE).read();
         return genesis.isEmpty()
-                || KnownNodes.open(files.disk(), Genesis.decode(genesis.get()))
+                || KnownNodes.open(disk, Genesis.decode(genesis.get()))
                         .present()
-                        .find(files.nodeId())
+                        .find(self)
                         .filter(known -> !known.roles().loseReplicasAs(config.self().roles()))
                         .isEmpty();
     }
