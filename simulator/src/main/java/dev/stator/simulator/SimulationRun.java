@@ -86,6 +86,7 @@ public final class SimulationRun {
     private final Nemesis nemesis;
     private final Optional<LargeCluster> large;
     private final Optional<RollingUpgrade> upgrade;
+    private final Optional<ScrubbedHistory> scrub;
 
     /** The feature level that the cluster begins at. */
     private final int firstLevel;
@@ -154,6 +155,19 @@ public final class SimulationRun {
         this.nemesis = new Nemesis(cluster, swarm, options.strikesMax());
         this.large =
                 options.size().map(size -> new LargeCluster(size, cluster, checkers.violations()));
+        this.scrub = drawScrub();
+    }
+
+    private Optional<ScrubbedHistory> drawScrub() {
+        return ScrubbedHistory.isScrubbed(seed)
+                        && options.bug() == PlantedBug.NONE
+                        && large.isEmpty()
+                ? Optional.of(
+                        new ScrubbedHistory(
+                                cluster,
+                                checkers.violations(),
+                                () -> nemesis.counts().containsKey(Fault.DAMAGE)))
+                : Optional.empty();
     }
 
     private int drawFirstLevel() {
@@ -314,6 +328,12 @@ public final class SimulationRun {
                 () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(), QUIET_NANOS_MAX);
         if (simulation.stopped()) {
             return;
+        }
+        if (scrub.isPresent()) {
+            scrub.get().healWrongRow(groups());
+            awaitBesideMoves(
+                    () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(),
+                    QUIET_NANOS_MAX);
         }
         checkers.progress().checkCaughtUp(cluster, groups());
         new ReplicasEqualChecker(checkers.violations()).check(cluster, groups());

@@ -66,6 +66,13 @@ class SimulationTest {
         passes(run(seed, RunOptions.DEFAULT));
     }
 
+    @Test
+    void theScrubRaisesNoFalseAlarmAndHealsAWrongRow() {
+        Verdict verdict = run(ScrubbedHistory.FIRST_SEED, RunOptions.DEFAULT.withFaultSeconds(3));
+        passes(verdict);
+        assertThat(verdict.extent().events().times(RareEvent.SCRUB_HEALED)).isPositive();
+    }
+
     /** The search begins at a seed that shows this, and goes on where histories have changed. */
     @Test
     void twoDamagedReplicasBesideALostDiskAreRepaired() {

@@ -173,6 +173,7 @@ class AccountsTest {
                     ListNodes      | {}                            | "State":"ACTIVE"
                     ListGroups     | {}                            | "Groups":[
                     ListPartitions | {}                            | "Partitions":[
+                    ListScrubs     | {}                            | "Overdue":false
                     ListEvents     | {}                            | "Events":[
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'

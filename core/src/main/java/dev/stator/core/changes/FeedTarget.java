@@ -1,5 +1,6 @@
 package dev.stator.core.changes;
 
+import dev.stator.model.key.PlacementKey;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.CommandCodec;
@@ -113,7 +114,16 @@ final class FeedTarget {
         transmit(unanswered);
     }
 
-    /** Whether this is the answer to {@link #list}. */
+    /** Asks for the entries of some keys of its range. */
+    void find(List<PlacementKey> keys) {
+        wanted = null;
+        unanswered =
+                new IndexMessage.FindEntries(
+                        host.newCallId(), group, host.partition().group(), keys);
+        transmit(unanswered);
+    }
+
+    /** Whether this is the answer to {@link #list} or {@link #find}. */
     boolean listed(EntriesListed answer) {
         boolean isAwaited = unanswered != null && answer.callId() == unanswered.callId();
         if (isAwaited) {

@@ -162,6 +162,10 @@ final class IndexFeed {
         }
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     long doneLsn() {
         return doneLsn;
     }
@@ -183,6 +187,18 @@ final class IndexFeed {
     boolean isBackfilled() {
         boolean isCurrent = doneLsn >= itemsLsn || doneBytes == host.records().recordedBytes();
         return isCurrent && hasAllItems() && !repairs();
+    }
+
+    /**
+     * Returns whether the index holds exactly what follows from the first change records of this
+     * size, or from more.
+     */
+    boolean hasTaken(long recordedBytes) {
+        return knowsPositions() && !isBeingMade() && !repairs() && doneBytes >= recordedBytes;
+    }
+
+    boolean isBeingMade() {
+        return backfills && knowsPositions() && !isBackfilled();
     }
 
     boolean knowsPositions() {

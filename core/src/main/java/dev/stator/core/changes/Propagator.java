@@ -1,5 +1,9 @@
 package dev.stator.core.changes;
 
+import dev.stator.model.key.KeyRange;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.wire.IndexMessage;
@@ -52,6 +56,10 @@ public final class Propagator {
 
     private final FeedHost host;
     private final TreeMap<TableId, IndexFeed> feeds = new TreeMap<>();
+
+    /** The last audit that was begun, which gets the answers of the indexes. */
+    private @Nullable IndexAudit audit;
+
     private long catalogVersion = -1;
     private long trimmedAtNanos;
 
@@ -82,6 +90,7 @@ public final class Propagator {
     public void reset() {
         feeds.values().forEach(IndexFeed::close);
         feeds.clear();
+        audit = null;
         catalogVersion = -1;
         trimmedAtNanos = host.nowNanos();
     }
@@ -207,5 +216,39 @@ public final class Propagator {
         for (IndexFeed feed : feeds.values()) {
             feed.answered(from, answer);
         }
+        if (audit != null) {
+            audit.answered(answer);
+        }
+    }
+
+    /**
+     * Returns the indexes that the scrub can compare with the items: all but those that are being
+     * made.
+     */
+    public NavigableSet<TableId> auditable() {
+        advance();
+        NavigableSet<TableId> ids = new TreeSet<>();
+        feeds.forEach((id, feed) -> {
+            if (!feed.isBeingMade()) {
+                ids.add(id);
+            }
+        });
+        return ids;
+    }
+
+    /** Begins to compare the first page of a range with one of the {@link #auditable} indexes. */
+    public IndexAudit audit(TableId index, IndexAudit.Side side, KeyRange range) {
+        SecondaryIndex.Global kept =
+                host.catalog().orElseThrow().kept().stream()
+                        .filter(each -> each.placement().id().equals(index))
+                        .findFirst()
+                        .orElseThrow();
+        audit = new IndexAudit(host, Objects.requireNonNull(feeds.get(index)), kept, side, range);
+        return audit;
+    }
+
+    /** Forgets the last audit, and the keys that it holds. */
+    public void endAudit() {
+        audit = null;
     }
 }

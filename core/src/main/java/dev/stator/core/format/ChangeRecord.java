@@ -67,6 +67,7 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
                     Command.TableDefined _,
                     Command.RecordsTrimmed _,
                     Command.RecordsInLog _,
+                    Command.Scrubbed _,
                     Command.SplitOff _,
                     Command.SplitDeclined _,
                     Command.IndexChanges _ ->

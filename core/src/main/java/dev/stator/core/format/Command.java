@@ -1,5 +1,6 @@
 package dev.stator.core.format;
 
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.wire.FeedPosition;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
@@ -201,6 +202,12 @@ public sealed interface Command {
 
     /** No split with this child is made, now or later. */
     record SplitDeclined(GroupId child) implements Command {}
+
+    /**
+     * The scrub has come this far. No row changes; while replicas are compared, each opens a view
+     * at this entry.
+     */
+    record Scrubbed(ScrubState state) implements Command {}
 
     /** The new state of one item. */
     sealed interface Change {

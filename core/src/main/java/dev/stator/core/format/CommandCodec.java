@@ -1,5 +1,6 @@
 package dev.stator.core.format;
 
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.wire.FeedPosition;
@@ -45,6 +46,7 @@ import java.util.SequencedMap;
  * split-off: see SplitFields                                          kind 12
  * split-declined := child(varint)                                     kind 13
  * records-in-log := nothing                                           kind 14
+ * scrubbed := see ScrubState                                          kind 15
  * </pre>
  *
  * A replica that meets a version or kind that it does not know cannot apply the entry; so a new one
@@ -77,6 +79,7 @@ public final class CommandCodec {
     private static final int KIND_SPLIT_OFF = 12;
     private static final int KIND_SPLIT_DECLINED = 13;
     private static final int KIND_RECORDS_IN_LOG = 14;
+    private static final int KIND_SCRUBBED = 15;
 
     private static final int CHANGE_PUT = 1;
     private static final int CHANGE_DELETE = 2;
@@ -122,6 +125,11 @@ public final class CommandCodec {
             }
             case Command.RecordsInLog _ -> start(KIND_RECORDS_IN_LOG, HEADER_BYTES).toByteArray();
             case Command.IndexChanges changes -> encode(changes);
+            case Command.Scrubbed(ScrubState state) -> {
+                BinaryWriter writer = start(KIND_SCRUBBED, MARK_BYTES);
+                state.write(writer);
+                yield writer.toByteArray();
+            }
             case Command.SplitOff split -> {
                 BinaryWriter writer = start(KIND_SPLIT_OFF, CATALOG_BYTES);
                 SplitFields.write(writer, split);
@@ -380,6 +388,7 @@ public final class CommandCodec {
                     case KIND_RECORDS_TRIMMED ->
                             new Command.RecordsTrimmed(reader.readVarint(), reader.readVarint());
                     case KIND_RECORDS_IN_LOG -> new Command.RecordsInLog();
+                    case KIND_SCRUBBED -> new Command.Scrubbed(ScrubState.read(reader));
                     case KIND_INDEX_CHANGES ->
                             new Command.IndexChanges(
                                     new GroupId(reader.readVarint()),

@@ -1,5 +1,6 @@
 package dev.stator.core.format;
 
+import dev.stator.core.wire.ScrubState;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -19,11 +20,13 @@ import java.util.Optional;
  *     configuration: lsn(varint) ballot-round(8) ballot-owner(16) bytes(length, bytes)  version 3
  *     the same with (0 | 1 configuration), and then a SplitHistory                      version 4
  *     the same, and then rows-to-lsn(varint)                                          version 5
+ *     the same, and then a ScrubState                                                 version 6
  * </pre>
  *
  * Each version is written only where the one before would not do: version 2 for tables with global
  * secondary indexes, and for such indexes; version 3 for groups whose members were changed; version
- * 4 for partitions that were asked to split; version 5 where change records are read from the log.
+ * 4 for partitions that were asked to split; version 5 where change records are read from the log;
+ * version 6 once a scrub has begun.
  *
  * @param appliedBallot of the entry at the applied position; with the LSN it names the entry
  * @param maxDeleteMicros the latest timestamp of a delete in the partition, in microseconds since
@@ -37,17 +40,29 @@ public record PartitionState(
         long maxDeleteMicros,
         Records records,
         Optional<Configuration> configuration,
-        SplitHistory splits) {
+        SplitHistory splits,
+        ScrubState scrub) {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_RECORDS = 2;
     private static final int VERSION_WITH_CONFIGURATION = 3;
     private static final int VERSION_WITH_SPLITS = 4;
     private static final int VERSION_WITH_RECORDS_IN_LOG = 5;
+    private static final int VERSION_WITH_SCRUB = 6;
 
     private static final int ENCODED_BYTES = 1 + 4 * Long.BYTES;
 
     /** Of a replica that has applied nothing. */
     public static final PartitionState INITIAL = new PartitionState(Ballot.NONE, 0);
+
+    /** The state of a group that was never scrubbed. */
+    public PartitionState(
+            Ballot appliedBallot,
+            long maxDeleteMicros,
+            Records records,
+            Optional<Configuration> configuration,
+            SplitHistory splits) {
+        this(appliedBallot, maxDeleteMicros, records, configuration, splits, ScrubState.NONE);
+    }
 
     /** Of a group that has items only. */
     public PartitionState(Ballot appliedBallot, long maxDeleteMicros) {
@@ -134,13 +149,19 @@ public record PartitionState(
         if (version >= VERSION_WITH_SPLITS) {
             splits.write(writer);
         }
-        if (version == VERSION_WITH_RECORDS_IN_LOG) {
+        if (version >= VERSION_WITH_RECORDS_IN_LOG) {
             writer.writeVarint(records.rowsToLsn());
+        }
+        if (version >= VERSION_WITH_SCRUB) {
+            scrub.write(writer);
         }
         return writer.toByteArray();
     }
 
     private int version() {
+        if (!scrub.equals(ScrubState.NONE)) {
+            return VERSION_WITH_SCRUB;
+        }
         if (records.areInLog()) {
             return VERSION_WITH_RECORDS_IN_LOG;
         }
@@ -165,7 +186,7 @@ public record PartitionState(
         }
         BinaryReader reader = new BinaryReader(bytes);
         int version = reader.readByte();
-        if (version < VERSION || version > VERSION_WITH_RECORDS_IN_LOG) {
+        if (version < VERSION || version > VERSION_WITH_SCRUB) {
             throw new MalformedEncodingException(
                     "unknown version of a replica's state: " + version);
         }
@@ -187,11 +208,14 @@ public record PartitionState(
                         : Optional.empty();
         SplitHistory splits =
                 version >= VERSION_WITH_SPLITS ? SplitHistory.read(reader) : SplitHistory.NONE;
-        if (version == VERSION_WITH_RECORDS_IN_LOG) {
+        if (version >= VERSION_WITH_RECORDS_IN_LOG) {
             records = records.inLogAbove(reader.readVarint());
         }
+        ScrubState scrub =
+                version >= VERSION_WITH_SCRUB ? ScrubState.read(reader) : ScrubState.NONE;
         reader.expectEnd();
-        return new PartitionState(appliedBallot, maxDeleteMicros, records, configuration, splits);
+        return new PartitionState(
+                appliedBallot, maxDeleteMicros, records, configuration, splits, scrub);
     }
 
     private static void write(BinaryWriter writer, Ballot ballot) {

@@ -1,5 +1,7 @@
 package dev.stator.core.node;
 
+import org.jspecify.annotations.Nullable;
+import dev.stator.core.node.scrub.Scrubber;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.hosting.HostedReplicas;
@@ -43,6 +45,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
     final Snapshots snapshots;
     final HostedReplicas replicas;
     final HandOver handOver;
+    final @Nullable Scrubber scrubber;
     private final Backlogs backlogs;
 
     private final SequencedSet<ReplicaStorage> defective = new LinkedHashSet<>();
@@ -60,6 +63,12 @@ final class ShardParts implements ReplicaHost, SplitHost {
         this.replicas =
                 new HostedReplicas(shard, this, ownership, snapshots.receiver(), reports.routes());
         this.handOver = new HandOver(shard, replicas.all());
+        this.scrubber =
+                shard.port()
+                        .scrub()
+                        .map(port ->
+                                new Scrubber(shard, port, snapshots.repairs(), replicas.byGroup()))
+                        .orElse(null);
     }
 
     /** Does the work that has waited for the end of the current events. */
@@ -73,6 +82,9 @@ final class ShardParts implements ReplicaHost, SplitHost {
         removed.clear();
         splits.advance();
         splitRequests.advance();
+        if (scrubber != null) {
+            scrubber.advance();
+        }
         for (HostedReplica replica : unflushed) {
             shard.wake(replica);
             replica.flush();
@@ -140,6 +152,9 @@ final class ShardParts implements ReplicaHost, SplitHost {
     @Override
     public void onTaken(HostedReplica replica, long lsn, StoreBatch batch) {
         snapshots.repairs().onTaken(replica, batch);
+        if (scrubber != null) {
+            scrubber.onTaken(replica, lsn, batch);
+        }
         snapshots.pace().onCommitted(replica.id(), lsn, shard.nowNanos());
     }
 

@@ -1,5 +1,9 @@
 package dev.stator.core.node;
 
+import java.util.Collection;
+import dev.stator.core.wire.ScrubOrder;
+import dev.stator.core.wire.ScrubReport;
+import dev.stator.core.node.scrub.Scrubber;
 import dev.stator.core.node.context.PeerWatch;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.hosting.HostedReplicas;
@@ -113,6 +117,8 @@ public final class StorageShard {
                     replicas.member(split.group())
                             .ifPresent(replica -> parts.splitRequests.take(replica, from, split));
             case IndexMessage index -> onIndexMessage(from, index);
+            case Message.Scrub(var scrub) ->
+                    scrubber().ifPresent(each -> each.onMessage(from, scrub));
             case SnapshotMessage snapshot ->
                     parts.snapshots.onMessage(
                             replicas.find(snapshot.group()), from, snapshot, shard.nowNanos());
@@ -279,6 +285,9 @@ public final class StorageShard {
             shard.checkpoints().onTick(now);
         }
         parts.snapshots.onTick(replicas.all());
+        if (parts.scrubber != null) {
+            parts.scrubber.onTick();
+        }
         shard.sweepItemCaches();
         parts.reports.onTick(replicas.byGroup(), now);
     }
@@ -292,6 +301,7 @@ public final class StorageShard {
         boolean busy =
                 !shard.checkpoints().isEmpty()
                         || !parts.snapshots.isIdle()
+                        || (parts.scrubber != null && !parts.scrubber.isIdle())
                         || parts.reports.routes().hasNews();
         return busy ? ShardContext.TICK_NANOS : Math.max(idle, ShardContext.TICK_NANOS);
     }
@@ -358,6 +368,24 @@ public final class StorageShard {
     public Optional<ReplicaStatus> status(GroupId group, long now) {
         shard.beginEvent(now);
         return Optional.ofNullable(replicas.find(group)).map(ReplicaStatus::of);
+    }
+
+    /**
+     * Takes an operator's order, and returns the scrubs of the shard's replicas of these groups.
+     */
+    public List<ScrubReport> scrubs(Collection<GroupId> groups, ScrubOrder order, long now) {
+        shard.beginEvent(now);
+        scrubber().ifPresent(scrubber -> scrubber.take(order));
+        return scrubber().map(scrubber -> scrubber.reports(groups)).orElse(List.of());
+    }
+
+    /** Returns the scrubs of all replicas, for metrics. */
+    public List<ScrubReport> scrubs(long now) {
+        return scrubs(replicas.byGroup().keySet(), ScrubOrder.NONE, now);
+    }
+
+    private Optional<Scrubber> scrubber() {
+        return Optional.ofNullable(parts.scrubber);
     }
 
     /** Returns the parts, for tests. */

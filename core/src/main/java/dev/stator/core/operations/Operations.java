@@ -1,5 +1,6 @@
 package dev.stator.core.operations;
 
+import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
@@ -117,6 +118,7 @@ public final class Operations {
             case DeleteTableRequest delete -> DeleteTableOperation.start(delete, context);
             case ListNodesRequest list -> NodeOperations.list(list, context);
             case ListPartitionsRequest list -> NodeOperations.list(list, context);
+            case ListScrubsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);
             case DrainNodeRequest drain -> NodeOperations.drain(drain, context);

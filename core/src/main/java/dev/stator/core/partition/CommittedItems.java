@@ -22,6 +22,12 @@ final class CommittedItems implements ItemCache.Owner {
     private long appliedLsn;
     private boolean closed;
 
+    /** While positive, the store may show wrong rows until it has applied this LSN. */
+    private long healedAtLsn;
+
+    /** Rises when the store has healed rows. A read that began before is not remembered. */
+    private int healings;
+
     CommittedItems(ItemCache cache, PartitionHost host, long appliedLsn) {
         this.cache = cache;
         this.host = host;
@@ -41,11 +47,15 @@ final class CommittedItems implements ItemCache.Owner {
             return;
         }
         long lsn = committedLsn;
+        int healingsBefore = healings;
         host.read(
                 key,
                 bytes -> {
                     StoreValue value = bytes == null ? null : StoreValue.of(bytes);
-                    if (lsn == committedLsn && !closed) {
+                    if (lsn == committedLsn
+                            && !closed
+                            && healedAtLsn == 0
+                            && healings == healingsBefore) {
                         cache.loaded(this, lsn, cacheKey, value);
                     }
                     then.accept(value);
@@ -62,7 +72,21 @@ final class CommittedItems implements ItemCache.Owner {
 
     void applied(long lsn) {
         appliedLsn = lsn;
+        if (healedAtLsn > 0 && lsn >= healedAtLsn) {
+            healedAtLsn = 0;
+            healings++;
+            cache.forgetStored(this);
+        }
         cache.trim();
+    }
+
+    /**
+     * Notes that the store was given a batch that replaces wrong rows. That batch has no LSN of its
+     * own, so the cache is cleared when the store reports the next entry. A new leader serves only
+     * after that.
+     */
+    void distrust() {
+        healedAtLsn = committedLsn + 1;
     }
 
     @Override

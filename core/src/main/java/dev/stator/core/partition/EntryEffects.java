@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.ChangeRecord;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param rows changes of all else: entries of local indexes, and what the group keeps for itself
  * @param maxDeleteMicros the latest timestamp of a delete in the entry; zero where there is none
  * @param tracked what else follows from a change of an item; null where nothing does
- * @param split the command, where it makes or declines a split; else null
+ * @param ofState the command, where it makes or declines a split or logs the scrub; else null
  */
 record EntryEffects(
         List<StoreWrite> items,
@@ -45,7 +46,7 @@ record EntryEffects(
         long maxDeleteMicros,
         Records records,
         Command.@Nullable TrackedChange tracked,
-        @Nullable Command split) {
+        @Nullable Command ofState) {
 
     private static final byte[] NOTHING_MORE = {};
 
@@ -81,7 +82,7 @@ record EntryEffects(
                 && entry.ballot().equals(before.appliedBallot())
                 && records.equals(before.records())
                 && !changesMembers
-                && split == null) {
+                && ofState == null) {
             return before;
         }
         return new PartitionState(
@@ -89,11 +90,12 @@ record EntryEffects(
                 maxDelete,
                 records,
                 changesMembers ? Optional.of(Configuration.of(entry)) : before.configuration(),
-                splitsAfter(before.splits(), entry.lsn()));
+                splitsAfter(before.splits(), entry.lsn()),
+                ofState instanceof Command.Scrubbed(ScrubState scrub) ? scrub : before.scrub());
     }
 
     private SplitHistory splitsAfter(SplitHistory before, long lsn) {
-        return switch (split) {
+        return switch (ofState) {
             case Command.SplitOff made ->
                     SplitHistory.after(new SplitHistory.Split(lsn, made.child(), made.range()));
             case Command.SplitDeclined(GroupId child) -> before.declined(child);
@@ -108,7 +110,7 @@ record EntryEffects(
         StoreBatch batch =
                 new StoreBatch(
                         partition.group().value(), entry.lsn(), state, writes(), rangeDeletes);
-        if (split instanceof Command.SplitOff made) {
+        if (ofState instanceof Command.SplitOff made) {
             return batch.splitting(
                     SplitRows.firstBatch(made, entry.lsn(), PartitionState.decode(state)));
         }
@@ -166,8 +168,9 @@ record EntryEffects(
                     trimmed(group, before, before.trimmed(upToLsn, upToBytes));
             case Command.RecordsInLog _ -> withoutWrites(before.inLogAbove(entry.lsn()));
             case Command.SplitOff made ->
-                    ofSplit(made, SplitRows.ofParent(made, partition), before);
-            case Command.SplitDeclined declined -> ofSplit(declined, List.of(), before);
+                    changingState(made, SplitRows.ofParent(made, partition), before);
+            case Command.SplitDeclined declined -> changingState(declined, List.of(), before);
+            case Command.Scrubbed scrubbed -> changingState(scrubbed, List.of(), before);
             case Command.IndexChanges(var source, var position, var changes) -> {
                 StoreWrite row =
                         new StoreWrite.Put(
@@ -181,8 +184,9 @@ record EntryEffects(
         return new EntryEffects(List.of(), List.of(), List.of(), 0, after);
     }
 
-    private static EntryEffects ofSplit(Command split, List<StoreWrite> rows, Records before) {
-        return new EntryEffects(List.of(), rows, List.of(), 0, before, null, split);
+    private static EntryEffects changingState(
+            Command command, List<StoreWrite> rows, Records before) {
+        return new EntryEffects(List.of(), rows, List.of(), 0, before, null, command);
     }
 
     private static EntryEffects ofCollection(
@@ -242,7 +246,7 @@ record EntryEffects(
                 Math.max(maxDeleteMicros, deletedMicros),
                 records,
                 tracked,
-                split);
+                ofState);
     }
 
     /** The same with what follows for the stream, and for the time at which the item expires. */
@@ -258,7 +262,8 @@ record EntryEffects(
                 all.add(putExpiry(group, expiry.toSeconds(), key));
             }
         }
-        return new EntryEffects(items, all, rangeDeletes, maxDeleteMicros, records, change, split);
+        return new EntryEffects(
+                items, all, rangeDeletes, maxDeleteMicros, records, change, ofState);
     }
 
     private static List<StoreWrite> rows(GroupId group, Command.ExpiriesChanged changed) {
@@ -291,6 +296,15 @@ record EntryEffects(
 
     private static EntryEffects ofRow(List<StoreWrite> items, StoreWrite row, Records before) {
         return new EntryEffects(items, List.of(row), List.of(), 0, before.withOwnRows());
+    }
+
+    /** Returns whether the entry makes or declines a split. */
+    boolean decidesSplit() {
+        return ofState != null && !isOfScrub();
+    }
+
+    boolean isOfScrub() {
+        return ofState instanceof Command.Scrubbed;
     }
 
     /** Whether a stream of the table tells of the entry. */

@@ -1,5 +1,6 @@
 package dev.stator.core.partition;
 
+import java.util.function.Predicate;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Bytes;
@@ -189,6 +190,11 @@ public final class ItemCache {
         arrays.free(image.slot);
     }
 
+    /** Forgets at once those items of a partition that the store has. */
+    void forgetStored(Owner owner) {
+        removeIf(image -> image.owner.equals(owner) && image.inStore());
+    }
+
     /** All of a partition is to go with the next {@link #sweep}, on its way to the store or not. */
     void forget(Owner owner) {
         forgotten.add(owner);
@@ -201,13 +207,17 @@ public final class ItemCache {
         if (forgotten.isEmpty()) {
             return;
         }
+        removeIf(image -> forgotten.contains(image.owner));
+        forgotten.clear();
+    }
+
+    private void removeIf(Predicate<Image> isGone) {
         byAge.removeIf(image -> {
-            boolean gone = forgotten.contains(image.owner);
+            boolean gone = isGone.test(image);
             if (gone) {
                 removed(image);
             }
             return gone;
         });
-        forgotten.clear();
     }
 }

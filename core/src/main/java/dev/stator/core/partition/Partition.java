@@ -1,5 +1,7 @@
 package dev.stator.core.partition;
 
+import java.util.function.LongConsumer;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
@@ -94,6 +96,9 @@ public final class Partition {
     /** The last entry that {@link #apply} was called with. */
     private long takenLsn;
 
+    /** The last of these entries that was not the scrub's. */
+    private long changedLsn;
+
     private @Nullable Urgency urgency;
 
     private PartitionState state;
@@ -126,6 +131,7 @@ public final class Partition {
         this.reads = new Reads(host, serving, items, local, descriptor);
         this.expiry = new Expiry(descriptor, host, ownCommands, new Expiring());
         this.takenLsn = appliedLsn;
+        this.changedLsn = appliedLsn;
         this.state = PartitionState.decode(state);
         this.encodedState = this.state.encode();
         this.splitProposer =
@@ -166,6 +172,11 @@ public final class Partition {
     /** Up to where the store holds the effects of the log. */
     public long appliedLsn() {
         return serving.appliedLsn();
+    }
+
+    /** Returns whether this replica leads, and has read the rows of its group. */
+    public boolean knowsRows() {
+        return serving.knowsRows();
     }
 
     /** Whether this replica may answer consistent reads at this moment. */
@@ -297,11 +308,14 @@ public final class Partition {
             throw new UnappliableEntryException(entry.lsn(), e);
         }
         takenLsn = entry.lsn();
+        if (!effects.isOfScrub()) {
+            changedLsn = takenLsn;
+        }
         if (!after.equals(state)) {
             state = after;
             encodedState = encoded;
             writes.timestamps().deleted(state.maxDeleteMicros());
-            if (effects.split() != null) {
+            if (effects.decidesSplit()) {
                 narrow();
             }
         }
@@ -318,7 +332,7 @@ public final class Partition {
                 urgency = Urgency.NOW; // Somebody may wait for this leader, or for a new index.
             }
         }
-        if (effects.split() != null) {
+        if (effects.decidesSplit()) {
             urgency = Urgency.NOW; // The child begins when the store has it.
         }
         return batch;
@@ -358,6 +372,34 @@ public final class Partition {
                 encodedState,
                 rows,
                 List.of(new RangeDelete(range)));
+    }
+
+    /** Notes that a replaced range had wrong rows, which the item cache may still hold. */
+    public void distrustCache() {
+        items.distrust();
+    }
+
+    /** Returns the last entry that was taken, apart from those of the scrub. */
+    public long changedLsn() {
+        return changedLsn;
+    }
+
+    /** Returns the state of the scrub at the last committed entry. */
+    public ScrubState scrub() {
+        return state.scrub();
+    }
+
+    /** Proposes the next state of the scrub. Returns false if the log does not take it now. */
+    public boolean proposeScrub(ScrubState next, LongConsumer committedAt) {
+        return serving.servesAll()
+                && ownCommands.propose(
+                        CommandCodec.encode(new Command.Scrubbed(next)),
+                        new OwnCommands.Outcome() {
+                            @Override
+                            public void committed() {
+                                committedAt.accept(takenLsn);
+                            }
+                        });
     }
 
     /** How soon the store is to have the entry that was taken last; null where nobody waits. */

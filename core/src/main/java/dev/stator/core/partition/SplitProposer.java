@@ -87,6 +87,11 @@ public final class SplitProposer {
         this.parts = parts;
     }
 
+    /** Returns whether a split is proposed, so that the child may have a leader already. */
+    public boolean isProposed() {
+        return phase == Phase.PROPOSED;
+    }
+
     /** Returns whether the request is held, to be handled or refused when the split is decided. */
     boolean holdsBack(Caller caller, PartitionRequest<?> request) {
         if (phase == Phase.IDLE

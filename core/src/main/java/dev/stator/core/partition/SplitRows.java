@@ -63,7 +63,8 @@ final class SplitRows {
                         parent.records().areInLog() ? records.inLogAbove(0) : records,
                         Optional.of(
                                 new Configuration(lsn, Ballot.NONE, split.members(), List.of())),
-                        SplitHistory.NONE);
+                        SplitHistory.NONE,
+                        parent.scrub());
         return new StoreBatch(child.value(), lsn, state.encode(), rows, List.of());
     }
 

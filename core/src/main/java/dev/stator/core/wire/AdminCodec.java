@@ -45,6 +45,7 @@ final class AdminCodec {
     private static final int COUNT_REPLICAS = 24;
     private static final int DESCRIBE_REPLICAS = 25;
     private static final int NOTE_EVENT = 26;
+    private static final int DESCRIBE_SCRUBS = 27;
 
     private static final int CHANGE_CAPACITY = 1;
     private static final int CHANGE_DELETION_PROTECTION = 2;
@@ -79,6 +80,7 @@ final class AdminCodec {
     private static final int TAGS = 17;
     private static final int REPLICA_COUNTS = 18;
     private static final int REPLICAS = 19;
+    private static final int SCRUBS = 20;
 
     private static final EnumCode<BillingMode> BILLING_MODES =
             EnumCode.of(List.of(BillingMode.PROVISIONED, BillingMode.PAY_PER_REQUEST));
@@ -292,6 +294,9 @@ final class AdminCodec {
             case REPLACE_NODE -> new AdminRequest.ReplaceNode(reader.readString());
             case REMOVE_NODE -> new AdminRequest.RemoveNode(reader.readString());
             case COUNT_REPLICAS -> new AdminRequest.CountReplicas();
+            case DESCRIBE_SCRUBS ->
+                    new AdminRequest.DescribeScrubs(
+                            Fields.readList(reader, 1, Fields::readGroup), ScrubOrder.read(reader));
             case DESCRIBE_REPLICAS ->
                     new AdminRequest.DescribeReplicas(
                             Fields.readList(reader, 1, Fields::readGroup));
@@ -314,6 +319,11 @@ final class AdminCodec {
             }
             case AdminRequest.ListEvents _ -> writer.writeByte(LIST_EVENTS);
             case AdminRequest.CountReplicas _ -> writer.writeByte(COUNT_REPLICAS);
+            case AdminRequest.DescribeScrubs(var groups, var order) -> {
+                writer.writeByte(DESCRIBE_SCRUBS);
+                Fields.writeList(writer, groups, Fields::writeGroup);
+                order.write(writer);
+            }
             case AdminRequest.DescribeReplicas(var groups) -> {
                 writer.writeByte(DESCRIBE_REPLICAS);
                 Fields.writeList(writer, groups, Fields::writeGroup);
@@ -509,10 +519,8 @@ final class AdminCodec {
                 Fields.writeList(writer, events, NodeFields::write);
             }
             case AdminResponse.ReplicaCounts counts -> writeCounts(writer, counts);
-            case AdminResponse.Replicas(var replicas) -> {
-                writer.writeByte(REPLICAS);
-                Fields.writeList(writer, replicas, ReplicaReport::write);
-            }
+            case AdminResponse.Scrubs scrubs -> writeScrubs(writer, scrubs);
+            case AdminResponse.Replicas(var replicas) -> writeReplicas(writer, replicas);
             case AdminResponse.NodeAdded(var nodes) -> {
                 writer.writeByte(NODE_ADDED);
                 NodeFields.write(writer, nodes);
@@ -628,7 +636,24 @@ final class AdminCodec {
             case REPLICAS ->
                     new AdminResponse.Replicas(
                             Fields.readList(reader, ReplicaReport.BYTES_MIN, ReplicaReport::read));
+            case SCRUBS ->
+                    new AdminResponse.Scrubs(
+                            reader.readBoolean(),
+                            Fields.readList(reader, ScrubReport.BYTES_MIN, ScrubReport::read),
+                            FileReport.read(reader));
             default -> throw Fields.unknown("kind of admin response", kind);
         };
+    }
+
+    private static void writeReplicas(BinaryWriter writer, List<ReplicaReport> replicas) {
+        writer.writeByte(REPLICAS);
+        Fields.writeList(writer, replicas, ReplicaReport::write);
+    }
+
+    private static void writeScrubs(BinaryWriter writer, AdminResponse.Scrubs scrubs) {
+        writer.writeByte(SCRUBS);
+        writer.writeBoolean(scrubs.isOn());
+        Fields.writeList(writer, scrubs.replicas(), ScrubReport::write);
+        scrubs.files().write(writer);
     }
 }

@@ -110,6 +110,13 @@ public sealed interface AdminMessage extends Message {
             }
         }
 
+        /** Passes an order to a node, and asks for the scrubs of its replicas of these groups. */
+        record DescribeScrubs(List<GroupId> groups, ScrubOrder order) implements ToEachNode {
+            public DescribeScrubs {
+                groups = List.copyOf(groups);
+            }
+        }
+
         /** Marks a request that changes nothing, so a router may retry it whatever its outcome. */
         interface ReadOnly {}
 
@@ -347,6 +354,18 @@ public sealed interface AdminMessage extends Message {
         /** The replicas that a node has of the groups that it was asked for. */
         record Replicas(List<ReplicaReport> replicas) implements AdminResponse {
             public Replicas {
+                replicas = List.copyOf(replicas);
+            }
+        }
+
+        /**
+         * Answers {@link AdminRequest.DescribeScrubs}.
+         *
+         * @param isOn whether the feature level of the scrub is in force at the node
+         */
+        record Scrubs(boolean isOn, List<ScrubReport> replicas, FileReport files)
+                implements AdminResponse {
+            public Scrubs {
                 replicas = List.copyOf(replicas);
             }
         }

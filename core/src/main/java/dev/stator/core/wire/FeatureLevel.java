@@ -26,7 +26,7 @@ import java.util.List;
  *     announce
  * 8   change records that are read from the log, repairs of indexes
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
- *     repairs of damaged replicas in place
+ *     repairs of damaged replicas in place, the scrub
  * </pre>
  *
  * <p>Only levels 1 and 8 have been released below the highest. The level rises by one with each
@@ -95,6 +95,9 @@ public final class FeatureLevel {
 
     /** A damaged replica fetches the rows that it lacks from other members. */
     public static final int REPAIRS = 9;
+
+    /** Leaders log the state of their scrub, and members compare their rows. */
+    public static final int SCRUB = 9;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;

@@ -23,6 +23,7 @@ final class IndexCodec {
     private static final int LOG_TOLD = 9;
     private static final int LIST_ENTRIES = 10;
     private static final int ENTRIES_LISTED = 11;
+    private static final int FIND_ENTRIES = 12;
 
     private IndexCodec() {}
 
@@ -98,6 +99,12 @@ final class IndexCodec {
                 Fields.writeGroup(writer, list.source());
                 Fields.writeRange(writer, list.range());
                 Fields.writeList(writer, list.keyNames(), BinaryWriter::writeString);
+            }
+            case IndexMessage.FindEntries find -> {
+                start(writer, FIND_ENTRIES, find.callId());
+                Fields.writeGroup(writer, find.group());
+                Fields.writeGroup(writer, find.source());
+                Fields.writeList(writer, find.keys(), Fields::writeKey);
             }
             case IndexMessage.EntriesListed listed -> {
                 start(writer, ENTRIES_LISTED, listed.callId());
@@ -183,6 +190,12 @@ final class IndexCodec {
                             Fields.readGroup(reader),
                             Fields.readRange(reader),
                             Fields.readList(reader, 1, BinaryReader::readString));
+            case FIND_ENTRIES ->
+                    new IndexMessage.FindEntries(
+                            callId,
+                            Fields.readGroup(reader),
+                            Fields.readGroup(reader),
+                            Fields.readList(reader, 1, Fields::readKey));
             case ENTRIES_LISTED ->
                     new IndexMessage.EntriesListed(
                             callId,

@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
@@ -30,7 +31,7 @@ public sealed interface IndexMessage extends Message {
         };
     }
 
-    /** What is said only where a leader lacks change records that an index needs. */
+    /** What is said only where a leader lacks change records that an index needs, or scrubs it. */
     sealed interface AboutGap extends IndexMessage {}
 
     /**
@@ -124,6 +125,18 @@ public sealed interface IndexMessage extends Message {
             implements AboutGap {
         public ListEntries {
             keyNames = List.copyOf(keyNames);
+        }
+    }
+
+    /**
+     * The scrub of a partition of a table asks a partition of an index for whole entries. Answered
+     * with {@link ChangesNotTaken}, or with {@link EntriesListed} of those that exist; {@code more}
+     * then says that they were too large for one answer.
+     */
+    record FindEntries(long callId, GroupId group, GroupId source, List<PlacementKey> keys)
+            implements AboutGap {
+        public FindEntries {
+            keys = List.copyOf(keys);
         }
     }
 

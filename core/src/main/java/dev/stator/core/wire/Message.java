@@ -21,6 +21,7 @@ public sealed interface Message
                 Message.ReplicaHosted,
                 Message.DropReplica,
                 Message.ReplicaDropped,
+                Message.Scrub,
                 SnapshotMessage,
                 IndexMessage,
                 MembershipMessage,
@@ -41,6 +42,7 @@ public sealed interface Message
                     HostReplica _,
                     DropReplica _,
                     SnapshotMessage _,
+                    Scrub _,
                     MembershipMessage.ChangeMembers _,
                     MembershipMessage.JoinGroup _,
                     MembershipMessage.TellRemoved _,
@@ -98,6 +100,7 @@ public sealed interface Message
             case DropReplica drop -> drop.group();
             case MembershipMessage membership -> membership.group();
             case SnapshotMessage snapshot -> snapshot.group();
+            case Scrub scrub -> scrub.message().group();
             case SplitMessage.SplitPartition split -> split.group();
             case SplitMessage.HostChild host -> host.descriptor().group();
             case IndexMessage index -> index.recipient();
@@ -117,6 +120,9 @@ public sealed interface Message
             messages = List.copyOf(messages);
         }
     }
+
+    /** Between a leader and the members whose copies it compares. */
+    record Scrub(ScrubMessage message) implements Message {}
 
     /** Between two storage nodes. */
     record BetweenNodes(NodeMessage message) implements Message {}

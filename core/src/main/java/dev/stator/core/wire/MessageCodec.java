@@ -50,6 +50,7 @@ public final class MessageCodec {
     private static final int BUNDLE = 16;
     private static final int DISK_FULL = 19;
     private static final int PARTITION_CALL_WITH_DEADLINE = 40;
+    private static final int SCRUB = 41;
 
     private static final EnumCode<Address.Role> ROLES =
             EnumCode.of(
@@ -155,6 +156,10 @@ public final class MessageCodec {
                 Fields.writeGroup(writer, group);
             }
             case SnapshotMessage snapshot -> SnapshotCodec.write(writer, snapshot);
+            case Message.Scrub(var scrub) -> {
+                writer.writeByte(SCRUB);
+                ScrubCodec.write(writer, scrub);
+            }
             case IndexMessage index -> {
                 writer.writeByte(INDEX);
                 IndexCodec.write(writer, index);
@@ -249,6 +254,7 @@ public final class MessageCodec {
             case METADATA -> MetadataCodec.read(reader);
             case ADMIN -> AdminCodec.read(reader);
             case INDEX -> IndexCodec.read(reader);
+            case SCRUB -> new Message.Scrub(ScrubCodec.read(reader));
             case SPLIT -> SplitCodec.read(reader);
             case MEMBERSHIP -> MembershipCodec.read(reader);
             default -> throw Fields.unknown("kind of message", kind);

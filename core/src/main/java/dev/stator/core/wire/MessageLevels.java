@@ -48,6 +48,7 @@ final class MessageLevels {
             case MetadataMessage metadata -> ofMetadata(metadata);
             case IndexMessage index -> ofIndex(index);
             case SnapshotMessage snapshot -> ofSnapshot(snapshot);
+            case Message.Scrub scrub -> ofScrub(scrub.message());
             case AdminMessage.AdminCall call -> of(call.request());
             case AdminMessage.AdminAnswer answer -> of(answer.response());
             case Message.HostReplica _,
@@ -174,6 +175,7 @@ final class MessageLevels {
                     IndexMessage.ListEntries _,
                     IndexMessage.EntriesListed _ ->
                     RECORDS_IN_LOG;
+            case IndexMessage.FindEntries _ -> FeatureLevel.SCRUB;
         };
     }
 
@@ -187,6 +189,17 @@ final class MessageLevels {
             case SnapshotMessage.SenderBusy _ -> SHARED_PACE;
             case SnapshotMessage.SnapshotRefused _ -> SPLITS;
             case SnapshotMessage.RowsWanted _, SnapshotMessage.RowsFound _ -> REPAIRS;
+        };
+    }
+
+    private static int ofScrub(ScrubMessage message) {
+        return switch (message) {
+            case ScrubMessage.DigestWanted _,
+                    ScrubMessage.DigestFound _,
+                    ScrubMessage.NoDigest _,
+                    ScrubMessage.HealWanted _,
+                    ScrubMessage.HealEnded _ ->
+                    FeatureLevel.SCRUB;
         };
     }
 
@@ -220,6 +233,7 @@ final class MessageLevels {
                     AdminRequest.DescribeReplicas _,
                     AdminRequest.NoteEvent _ ->
                     HEALTH;
+            case AdminRequest.DescribeScrubs _ -> FeatureLevel.SCRUB;
         };
     }
 
@@ -256,6 +270,7 @@ final class MessageLevels {
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;
+            case AdminResponse.Scrubs _ -> FeatureLevel.SCRUB;
         };
     }
 }

@@ -1,5 +1,10 @@
 package dev.stator.core.format;
 
+import dev.stator.model.Bytes;
+import java.util.List;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.wire.ScrubPass;
+import dev.stator.core.wire.ScrubState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -83,9 +88,50 @@ class PartitionStateTest {
         }
         assertThatThrownBy(() -> PartitionState.decode(Arrays.copyOf(bytes, bytes.length + 1)))
                 .isInstanceOf(MalformedEncodingException.class);
-        bytes[0] = 6;
+        bytes[0] = 7;
         assertThatThrownBy(() -> PartitionState.decode(bytes))
                 .isInstanceOf(MalformedEncodingException.class)
-                .hasMessageContaining("version of a replica's state: 6");
+                .hasMessageContaining("version of a replica's state: 7");
+    }
+
+    @Test
+    void theStateOfAScrubKeepsItsBytes() {
+        NodeId node = new NodeId(1, 2);
+        ScrubState begun = ScrubState.NONE.begin(5, true);
+        ScrubPass pass =
+                begun.running()
+                        .orElseThrow()
+                        .at(new ScrubPass.Cursor(0, Bytes.wrap(new byte[] {7})), 9)
+                        .covering(ScrubPass.Coverage.NONE.withRange(List.of(node), List.of()));
+        ScrubState scrub =
+                begun.with(pass)
+                        .with(
+                                new ScrubFinding(
+                                        ScrubFinding.Kind.WRONG,
+                                        Optional.empty(),
+                                        1,
+                                        6,
+                                        3,
+                                        Bytes.EMPTY));
+        String bytes =
+                "050000"
+                        + "01"
+                        + "01050100010709"
+                        + "01%016x%016x".formatted(1, 2)
+                        + "000000"
+                        + "01010001060300";
+        PartitionState state =
+                new PartitionState(
+                        Ballot.NONE,
+                        0,
+                        PartitionState.Records.NONE,
+                        Optional.empty(),
+                        SplitHistory.NONE,
+                        scrub);
+
+        assertThat(HexFormat.of().formatHex(CommandCodec.encode(new Command.Scrubbed(scrub))))
+                .isEqualTo("010f" + bytes);
+        assertThat(HexFormat.of().formatHex(state.encode())).startsWith("06").endsWith(bytes);
+        assertThat(PartitionState.decode(state.encode())).isEqualTo(state);
     }
 }

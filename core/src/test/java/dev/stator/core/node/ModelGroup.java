@@ -1,5 +1,8 @@
 package dev.stator.core.node;
 
+import java.util.Objects;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.node.port.ScrubLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.StoreKey;
@@ -66,6 +69,16 @@ final class ModelGroup {
     final Map<String, Integer> counts = new TreeMap<>();
     int featureLevel;
     boolean hasFaults;
+    ScrubLimits scrubLimits = ScrubLimits.DEFAULT;
+
+    /** Whether a node that starts from now on has a scrub. */
+    boolean scrubs;
+
+    /** The size of the item cache of a node that starts from now on. */
+    long cacheBytes;
+
+    final List<ScrubFinding> findings = new ArrayList<>();
+
     long nowNanos;
 
     private final PriorityQueue<Event> events =
@@ -210,6 +223,15 @@ final class ModelGroup {
         long callId = call(request);
         runFor(20);
         return answers.get(callId) instanceof PartitionResponse.Served;
+    }
+
+    /** Returns whether the leader finds the item. */
+    boolean finds(int item) {
+        long callId = call(get(item));
+        runFor(20);
+        return ((PartitionResponse.Got) Objects.requireNonNull(answers.get(callId)))
+                .item()
+                .isPresent();
     }
 
     /** Puts and deletes random items, a hundred a second. */

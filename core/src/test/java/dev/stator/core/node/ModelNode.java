@@ -1,5 +1,10 @@
 package dev.stator.core.node;
 
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.port.IncomingFile;
@@ -34,6 +39,8 @@ final class ModelNode implements ShardPort {
     boolean hidesDamage;
 
     boolean isBeingSalvaged;
+    boolean hasRoomForEvidence = true;
+    final List<StoreWrite> evidence = new ArrayList<>();
 
     private final ModelGroup group;
     private final List<byte[]> log = new ArrayList<>();
@@ -56,7 +63,15 @@ final class ModelNode implements ShardPort {
             return;
         }
         var setup =
-                new ShardSetup(id, ModelGroup.NODES, 0, ++run, Timing.DEFAULT, group.limits, 0, 0);
+                new ShardSetup(
+                        id,
+                        ModelGroup.NODES,
+                        0,
+                        ++run,
+                        Timing.DEFAULT,
+                        group.limits,
+                        group.cacheBytes,
+                        0);
         StorageShard started = new StorageShard(setup, this, group.nowNanos);
         shard = started;
         records = 0;
@@ -150,7 +165,7 @@ final class ModelNode implements ShardPort {
     @Override
     public void repairStore(StoreBatch batch) {
         group.count("repairs");
-        write(batch, true);
+        write(batch, !group.scrubs); // A healing may leave further wrong rows.
     }
 
     private void write(StoreBatch batch, boolean isChecked) {
@@ -257,6 +272,41 @@ final class ModelNode implements ShardPort {
             @Override
             public void discard() {}
         };
+    }
+
+    ScrubState scrubState() {
+        return PartitionState.decode(store.present.position.state()).scrub();
+    }
+
+    @Override
+    public Optional<ScrubPort> scrub() {
+        return group.scrubs ? Optional.of(new Scrub()) : Optional.empty();
+    }
+
+    private final class Scrub implements ScrubPort {
+        @Override
+        public ScrubLimits limits() {
+            return group.scrubLimits;
+        }
+
+        @Override
+        public void viewAfterBatches(Consumer<SnapshotView> then) {
+            inStore(_ -> then.accept(viewStore()));
+        }
+
+        @Override
+        public void keepEvidence(
+                GroupId ignored, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept) {
+            if (hasRoomForEvidence) {
+                evidence.addAll(rows);
+            }
+            soon(() -> kept.accept(hasRoomForEvidence));
+        }
+
+        @Override
+        public void found(GroupId ignored, ScrubFinding finding) {
+            group.findings.add(finding);
+        }
     }
 
     @Override

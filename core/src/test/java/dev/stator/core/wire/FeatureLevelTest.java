@@ -32,6 +32,7 @@ class FeatureLevelTest {
                     "GroupsEnded PushSplits",
                     "Bundle AskLog LogTold ListEntries EntriesListed",
                     "CountReplicas DescribeReplicas NoteEvent ReplicaCounts AdminResponse.Replicas"
+                            + " DigestWanted DigestFound NoDigest HealWanted HealEnded FindEntries DescribeScrubs AdminResponse.Scrubs"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {

@@ -67,6 +67,7 @@ final class NodeCommand implements Callable<Integer> {
                             "Join the cluster of the other nodes in the file where this node is in none. The file may list"
                                     + " some of them only.")
                     .build();
+    private final ScrubOptions scrub = new ScrubOptions();
     private final OptionSpec newZone =
             OptionSpec.builder("--new-zone")
                     .type(boolean.class)
@@ -109,6 +110,7 @@ final class NodeCommand implements Callable<Integer> {
                         .addOption(role)
                         .addOption(metricsPort)
                         .addOption(logLevel);
+        scrub.addTo(spec);
         spec.usageMessage()
                 .header("Runs one node of a cluster of processes.", "")
                 .description(
@@ -180,7 +182,7 @@ final class NodeCommand implements Callable<Integer> {
                                                 .map(NodeRoles::new),
                                         addsZone));
         return ServerRun.run(
-                        () -> launcher.start(read),
+                        () -> launcher.start(read.withScrub(scrub.over(read.scrub()))),
                         server -> Announcement.node(read, server).forEach(console.out()::println),
                         console)
                 .number();

@@ -45,6 +45,7 @@ final class StartCommand implements Callable<Integer> {
                                     + EmbeddedFlags.DEFAULT_DATA_DIR
                                     + ".")
                     .build();
+    private final ScrubOptions scrub = new ScrubOptions();
     private final OptionSpec inMemory =
             OptionSpec.builder("--in-memory")
                     .type(boolean.class)
@@ -90,6 +91,7 @@ final class StartCommand implements Callable<Integer> {
                         .addOption(config)
                         .addOption(metricsPort)
                         .addOption(logLevel);
+        scrub.addTo(spec);
         spec.usageMessage()
                 .header("Runs a whole cluster in this process.", "")
                 .description(
@@ -101,7 +103,7 @@ final class StartCommand implements Callable<Integer> {
                         "",
                         "Flags win over the configuration file, whose keys are host, port, dataDir,"
                                 + " inMemory,",
-                        "region, tls, metrics, and credentials or credentialsFile:",
+                        "region, tls, metrics, scrubPeriod, scrubRate, and credentials or credentialsFile:",
                         "",
                         "  port: 8000",
                         "  dataDir: /var/lib/stator        # relative paths start at the file's"
@@ -153,9 +155,9 @@ final class StartCommand implements Callable<Integer> {
                         withoutDisk,
                         Optional.ofNullable(metricsPort.getValue()));
         Optional<Path> file = Optional.ofNullable(config.getValue());
-        return file.map(ConfigFile::read)
-                .orElseGet(ConfigFile::empty)
-                .embedded(flags)
+        EmbeddedConfig read =
+                file.map(ConfigFile::read).orElseGet(ConfigFile::empty).embedded(flags);
+        return read.withScrub(scrub.over(read.scrub()))
                 .withSeed(
                         Optional.<Path>ofNullable(seed.getValue())
                                 .map(path ->

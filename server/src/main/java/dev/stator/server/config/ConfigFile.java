@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeRoles;
 import java.io.IOException;
@@ -23,8 +24,9 @@ import java.util.Set;
  * The configuration file. One layout serves both commands: {@code stator start} reads {@code host},
  * {@code port}, {@code dataDir} and {@code inMemory}; {@code stator node} reads {@code nodes}, the
  * same on all hosts, {@code featureLevel} and {@code rpcTls}; both read {@code credentials} or
- * {@code credentialsFile}, {@code region}, {@code tls} and {@code metrics}. A key of the other
- * command is refused like an unknown one, but is told apart in the message.
+ * {@code credentialsFile}, {@code region}, {@code tls}, {@code metrics}, {@code scrubPeriod} and
+ * {@code scrubRate}. A key of the other command is refused like an unknown one, but is told apart
+ * in the message.
  *
  * <p>Relative paths in the file are taken from the directory that the file is in.
  */
@@ -119,6 +121,7 @@ public final class ConfigFile {
         Optional<Boolean> inMemory = top.bool("inMemory");
         ClientAccess access = access();
         Optional<Endpoint> metrics = metrics(flags.metricsPort());
+        ScrubLimits scrub = scrub();
         top.refuseOtherKeys();
         if (dataDir.isPresent() && inMemory.orElse(false)) {
             throw top.refuse("inMemory", "true contradicts dataDir");
@@ -128,7 +131,8 @@ public final class ConfigFile {
                         flags.host().or(() -> host).orElse(EmbeddedFlags.DEFAULT_HOST),
                         flags.port().or(() -> port).orElse(EmbeddedFlags.DEFAULT_PORT));
         return new EmbeddedConfig(
-                http, dataLocation(flags, dataDir, inMemory.orElse(false)), access, metrics);
+                        http, dataLocation(flags, dataDir, inMemory.orElse(false)), access, metrics)
+                .withScrub(scrub);
     }
 
     private static DataLocation dataLocation(
@@ -179,6 +183,7 @@ public final class ConfigFile {
         Optional<Integer> featureLevel =
                 top.integer("featureLevel", FeatureLevel.FIRST, FeatureLevel.HIGHEST);
         Optional<RpcTlsConfig> rpcTls = top.section("rpcTls").map(this::rpcTls);
+        ScrubLimits scrub = scrub();
         top.refuseOtherKeys();
         Set<String> zones = new LinkedHashSet<>();
         nodes.forEach(node -> zones.add(node.zone()));
@@ -197,7 +202,8 @@ public final class ConfigFile {
                     featureLevel,
                     rpcTls,
                     flags.whenEmpty(),
-                    flags.addsZone());
+                    flags.addsZone(),
+                    scrub);
         } catch (ConfigException e) {
             throw new ConfigException(fileName + ": " + e.line());
         }
@@ -242,6 +248,13 @@ public final class ConfigFile {
         if (node.http().equals(node.rpc())) {
             throw section.refuse("http", node.http() + " is also the node's address for rpc");
         }
+    }
+
+    private ScrubLimits scrub() {
+        return ScrubSettings.over(
+                ScrubLimits.DEFAULT,
+                top.parsed("scrubPeriod", ScrubSettings::period),
+                top.parsed("scrubRate", ScrubSettings::rate));
     }
 
     /** A port alone is one that only this machine reaches. */

@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.core.node.port.ScrubLimits;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,7 +17,8 @@ public record EmbeddedConfig(
         ClientAccess access,
         Optional<Endpoint> metrics,
         Optional<SeedConfig> seed,
-        boolean asDynamoDbLocal) {
+        boolean asDynamoDbLocal,
+        ScrubLimits scrub) {
     /** The zones of the embedded cluster, one storage node in each. */
     public static final List<String> ZONES = List.of("a", "b", "c");
 
@@ -26,15 +28,19 @@ public record EmbeddedConfig(
 
     public EmbeddedConfig(
             Endpoint http, DataLocation data, ClientAccess access, Optional<Endpoint> metrics) {
-        this(http, data, access, metrics, Optional.empty(), false);
+        this(http, data, access, metrics, Optional.empty(), false, ScrubLimits.DEFAULT);
     }
 
     /** The same with other tables and items to begin with. */
     public EmbeddedConfig withSeed(Optional<SeedConfig> other) {
-        return new EmbeddedConfig(http, data, access, metrics, other, asDynamoDbLocal);
+        return new EmbeddedConfig(http, data, access, metrics, other, asDynamoDbLocal, scrub);
     }
 
     public EmbeddedConfig withDynamoDbLocal(boolean as) {
-        return new EmbeddedConfig(http, data, access, metrics, seed, as);
+        return new EmbeddedConfig(http, data, access, metrics, seed, as, scrub);
+    }
+
+    public EmbeddedConfig withScrub(ScrubLimits limits) {
+        return new EmbeddedConfig(http, data, access, metrics, seed, asDynamoDbLocal, limits);
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.core.node.port.ScrubLimits;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,7 +23,8 @@ public record NodeConfig(
         Optional<Integer> featureLevel,
         Optional<RpcTlsConfig> rpcTls,
         EmptyDirectory whenEmpty,
-        boolean addsZone) {
+        boolean addsZone,
+        ScrubLimits scrub) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -47,7 +49,13 @@ public record NodeConfig(
                 featureLevel,
                 Optional.empty(),
                 EmptyDirectory.FORMS_CLUSTER,
-                false);
+                false,
+                ScrubLimits.DEFAULT);
+    }
+
+    public NodeConfig withScrub(ScrubLimits limits) {
+        return new NodeConfig(
+                name, nodes, access, metrics, featureLevel, rpcTls, whenEmpty, addsZone, limits);
     }
 
     /** The node that this process is. */

@@ -31,6 +31,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private static final String FORGETFUL_FILE = "forgetful";
 
+    /** The file with the last known list of nodes. */
+    public static final String NODES_FILE = "nodes";
+
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
     private final FileDisk disk;

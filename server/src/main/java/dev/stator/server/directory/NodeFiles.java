@@ -1,5 +1,7 @@
 package dev.stator.server.directory;
 
+import dev.stator.server.runtime.Evidence;
+import java.util.List;
 import dev.stator.replication.NodeId;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
@@ -240,6 +242,25 @@ public final class NodeFiles implements AutoCloseable {
     /** Returns the directory, for further small files such as the cluster's genesis. */
     public Disk disk() {
         return new WaitingDisk(failingDisk, room.withoutWaiting());
+    }
+
+    /**
+     * Returns the names of the small files that say who the node is and what it knows of its
+     * cluster.
+     */
+    public static List<String> identityFiles() {
+        return List.of(
+                NodeIdentity.FILE_NAME,
+                RunHistory.FILE_NAME,
+                PeerRuns.FILE_NAME,
+                Replacement.FILE_NAME,
+                DataDirectory.GENESIS_FILE,
+                DataDirectory.NODES_FILE);
+    }
+
+    /** Returns where the scrub keeps the rows that it heals. On a full disk its writes fail. */
+    public Evidence evidence() {
+        return new Evidence(failingDisk, Evidence.BYTES_MAX);
     }
 
     /** Returns the runs of this node, including the present one. */

@@ -1,5 +1,8 @@
 package dev.stator.server.embedded;
 
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.server.config.Credential;
@@ -91,7 +94,9 @@ public final class EmbeddedCluster implements RunningServer {
                     ClientListener.start(
                             config.http(), config.access(), memory, handler, Optional.empty());
             loader.join();
-            this.nodes = new EmbeddedNodes(zones, genesis, shared(routers), this::allStopped);
+            this.nodes =
+                    new EmbeddedNodes(
+                            zones, genesis, shared(routers, config.scrub()), this::allStopped);
             nodes.start();
             this.watch = watch(cluster, routers);
             this.metrics =
@@ -102,7 +107,7 @@ public final class EmbeddedCluster implements RunningServer {
                                             http,
                                             watch,
                                             List.copyOf(zones.lost().keySet()),
-                                            all -> StoreMetrics.addTo(all, nodes.all(), memory)))
+                                            this::addMetrics))
                             : Optional.empty();
             routers.awaitReadiness();
             watch.start();
@@ -175,7 +180,7 @@ public final class EmbeddedCluster implements RunningServer {
      * Returns what the nodes share. All routers are in this process, so they see a changed table as
      * soon as a MemDS node confirms it.
      */
-    private EmbeddedNodes.Shared shared(Routers routers) {
+    private EmbeddedNodes.Shared shared(Routers routers, ScrubLimits scrub) {
         int shards = ShardCount.ofEmbedded(Runtime.getRuntime().availableProcessors());
         return new EmbeddedNodes.Shared(
                 transport,
@@ -183,7 +188,13 @@ public final class EmbeddedCluster implements RunningServer {
                 indexes,
                 nodeThreads(shards),
                 shards,
-                memory);
+                memory,
+                scrub);
+    }
+
+    private void addMetrics(MetricSnapshots.Builder all) {
+        StoreMetrics.addTo(all, nodes.all(), memory);
+        ScrubMetrics.addTo(all, nodes.all());
     }
 
     /**

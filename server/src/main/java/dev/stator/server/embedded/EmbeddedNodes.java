@@ -1,5 +1,6 @@
 package dev.stator.server.embedded;
 
+import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Invariants;
@@ -63,7 +64,8 @@ final class EmbeddedNodes implements AutoCloseable {
             IndexProgress indexes,
             List<? extends LoopHost> threads,
             int shards,
-            MemoryBudget memory) {}
+            MemoryBudget memory,
+            ScrubLimits scrub) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -173,7 +175,8 @@ final class EmbeddedNodes implements AutoCloseable {
                         shared.caches(),
                         Optional.of(shared.indexes()),
                         ClusterNews.NONE,
-                        shared.memory());
+                        shared.memory(),
+                        shared.scrub());
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

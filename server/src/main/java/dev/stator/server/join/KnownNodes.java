@@ -1,5 +1,6 @@
 package dev.stator.server.join;
 
+import dev.stator.server.directory.DataDirectory;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * data directory, so that the node finds the others after a restart. It is thread-safe.
  */
 public final class KnownNodes {
-    static final String FILE = "nodes";
+    static final String FILE = DataDirectory.NODES_FILE;
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
 

@@ -17,7 +17,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** ListGroups, ListPartitions and ListEvents. */
 final class GroupsCodec {
-    private static final int LIMIT = 1_000;
+    static final int LIMIT = 1_000;
     private static final int RADIX = 10;
 
     private GroupsCodec() {}
@@ -34,19 +34,19 @@ final class GroupsCodec {
             }
         }
         in.endRequest();
-        return new ListGroupsRequest(after == null ? 0 : group(after), LIMIT);
+        return new ListGroupsRequest(after == null ? 0 : group("StartAfter", after), LIMIT);
     }
 
     static ListPartitionsRequest readPartitions(RequestReader in) {
         return new ListPartitionsRequest(readList(in).after());
     }
 
-    private static long group(String text) {
+    static long group(String member, String text) {
         try {
             return Long.parseUnsignedLong(text, RADIX);
         } catch (NumberFormatException e) {
             throw new ApiException(
-                    new ApiError.Validation("StartAfter must be a number of a group"));
+                    new ApiError.Validation(member + " must be a number of a group"));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.api.ScrubsResponse;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
@@ -73,6 +74,7 @@ final class OperationCodecs {
                 PartitionsResponse.class,
                 GroupsCodec::write);
         add(Operation.LIST_GROUPS, GroupsCodec::readList, GroupsResponse.class, GroupsCodec::write);
+        add(Operation.LIST_SCRUBS, ScrubsCodec::read, ScrubsResponse.class, ScrubsCodec::write);
         add(
                 Operation.LIST_EVENTS,
                 GroupsCodec::readEvents,

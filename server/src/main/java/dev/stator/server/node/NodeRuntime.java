@@ -1,5 +1,10 @@
 package dev.stator.server.node;
 
+import dev.stator.core.wire.FileReport;
+import dev.stator.server.runtime.FileScrub;
+import dev.stator.server.runtime.NodeScrub;
+import dev.stator.server.runtime.OwnReplicas;
+import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
@@ -84,6 +89,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final NodeStorage.Stores stores;
     private final NodeStorage storage;
     private final StatusQuery statusQuery;
+    private final NodeScrub scrub;
+    private final FileScrub fileScrub;
     private final Optional<FreeSpace> freeSpace;
 
     /**
@@ -107,6 +114,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.freeSpace = files.freeSpace();
         this.transport = transport;
         this.onFailure = onFailure;
+        this.scrub =
+                new NodeScrub(plan.scrub().sharedBy(plan.shards()), files.evidence(), this::nameOf);
         List<EventLoop> loops = new ArrayList<>();
         for (int i = 0; i < plan.shards(); i++) {
             EventLoop loop = new EventLoop(threads.apply("shard-" + i), this::fail);
@@ -119,13 +128,22 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         boolean hasReplacedDisk = files.lastGroupLost().isPresent();
         this.stores = NodeStorage.Stores.open(plan, files, LOG);
         this.storage = new NodeStorage(plan, files, stores, shards, this::fail, LOG);
+        this.fileScrub =
+                new FileScrub(
+                        plan.name(),
+                        plan.scrub(),
+                        new FileScrub.Subject(
+                                files.disk(),
+                                NodeFiles.identityFiles(),
+                                stores.changes(),
+                                stores.store()));
         this.control =
                 new ControlRunner(
                         plan,
                         transport,
                         new EventLoop(threads.apply(CONTROL_LOOP), this::fail),
                         UsageGauge.of(freeSpace, loops),
-                        shards);
+                        new OwnReplicas(plan.self(), shards, fileScrub, files::featureLevel));
         this.statusQuery = new StatusQuery(plan, shards, control, storage, hasReplacedDisk);
     }
 
@@ -149,6 +167,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         started = true;
         storage.start();
         control.start();
+        fileScrub.start();
         Map<Long, StorePosition> positions = stores.store().appliedPositions();
         Optional<ReplicaDescriptor> system =
                 files.hostReplicas() ? SystemReplica.of(plan) : Optional.empty();
@@ -163,6 +182,27 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public Optional<IndexProgress> indexes() {
         return plan.indexes();
+    }
+
+    @Override
+    public Optional<NodeScrub> scrub() {
+        return Optional.of(scrub);
+    }
+
+    private String nameOf(NodeId node) {
+        return control.changes().name(node);
+    }
+
+    /**
+     * Returns the scrubs of the node's replicas, or empty if the node has stopped or does not
+     * answer in time.
+     */
+    public Optional<List<ScrubReport>> scrubs() {
+        return ended.get() ? Optional.empty() : statusQuery.scrubs();
+    }
+
+    public FileReport fileReport() {
+        return fileScrub.report();
     }
 
     public NodeId nodeId() {
@@ -478,6 +518,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         storage.stopWaitingForRoom();
         shards.forEach(ShardRunner::close);
         control.close();
+        fileScrub.close();
         storage.close();
     }
 }

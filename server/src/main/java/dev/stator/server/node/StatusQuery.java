@@ -1,5 +1,6 @@
 package dev.stator.server.node;
 
+import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
@@ -70,6 +71,22 @@ final class StatusQuery {
                                     control.usage(),
                                     control.changes(),
                                     hasReplacedDisk)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        } catch (ExecutionException | TimeoutException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the scrubs of all replicas, or empty if a shard does not answer in time. */
+    Optional<List<ScrubReport>> scrubs() {
+        try {
+            List<ScrubReport> reports = new ArrayList<>();
+            for (var shard : shards.stream().map(ShardRunner::scrubs).toList()) {
+                reports.addAll(shard.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS));
+            }
+            return Optional.of(reports);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();

@@ -1,5 +1,6 @@
 package dev.stator.server.process;
 
+import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -241,7 +242,8 @@ final class NodeProcess implements RunningServer {
                                 new RouterCaches(
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
                                 memory)
-                        .with(news),
+                        .with(news)
+                        .with(config.scrub()),
                 files,
                 transport,
                 threads.ofLoops(),
@@ -280,6 +282,7 @@ final class NodeProcess implements RunningServer {
                             all -> {
                                 all.metricSnapshot(ProcessMetrics.roles(config.self()));
                                 StoreMetrics.addTo(all, List.of(runtime), memory);
+                                ScrubMetrics.addTo(all, List.of(runtime));
                                 RpcMetrics.addTo(all, rpc, security.tls(), clocks);
                             });
             parts.push(endpoint);

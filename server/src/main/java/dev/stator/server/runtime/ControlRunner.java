@@ -44,7 +44,7 @@ public final class ControlRunner implements EventLoop.Owner {
             Transport transport,
             EventLoop loop,
             UsageGauge usage,
-            List<ShardRunner> shards) {
+            OwnReplicas replicas) {
         this.loop = loop;
         this.usage = usage;
         this.incomingBytesMax = plan.memory().controlIncomingBytes();
@@ -60,12 +60,7 @@ public final class ControlRunner implements EventLoop.Owner {
                         AdminPeriods.of(plan.caches().routerCacheNanos())
                                 .withStreams(StreamProperties.periods()),
                         transport::send,
-                        new Host(
-                                plan.news(),
-                                usage,
-                                changes,
-                                new OwnReplicas(plan.self(), shards),
-                                plan.shardsOfEachTable()));
+                        new Host(plan.news(), usage, changes, replicas, plan.shardsOfEachTable()));
     }
 
     private record Host(

@@ -97,7 +97,7 @@ public final class GroupChanges {
                 .collect(Collectors.joining(", "));
     }
 
-    private String name(NodeId node) {
+    public String name(NodeId node) {
         return nodes.find(node).map(ClusterNode::name).orElse(node.toString());
     }
 }

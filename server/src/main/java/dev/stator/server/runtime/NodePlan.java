@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
@@ -24,7 +25,9 @@ public record NodePlan(
         RouterCaches caches,
         Optional<IndexProgress> indexes,
         ClusterNews news,
-        MemoryBudget memory) {
+        MemoryBudget memory,
+        ScrubLimits scrub) {
+
     public NodePlan {
         founders = List.copyOf(founders);
     }
@@ -47,11 +50,18 @@ public record NodePlan(
                 caches,
                 Optional.empty(),
                 ClusterNews.NONE,
-                memory);
+                memory,
+                ScrubLimits.DEFAULT);
     }
 
     public NodePlan with(ClusterNews others) {
-        return new NodePlan(name, self, founders, shards, timing, caches, indexes, others, memory);
+        return new NodePlan(
+                name, self, founders, shards, timing, caches, indexes, others, memory, scrub);
+    }
+
+    public NodePlan with(ScrubLimits limits) {
+        return new NodePlan(
+                name, self, founders, shards, timing, caches, indexes, news, memory, limits);
     }
 
     /**

@@ -1,5 +1,8 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.wire.FeatureLevel;
+import java.util.function.IntSupplier;
+import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -15,9 +18,19 @@ import java.util.function.Function;
  * Answers routers that ask a node for its replicas. The shards answer between their other tasks,
  * and the last one sends the reply: a node with a shard that hangs does not answer.
  */
-record OwnReplicas(NodeId self, List<ShardRunner> shards) {
+public record OwnReplicas(
+        NodeId self, List<ShardRunner> shards, FileScrub files, IntSupplier featureLevel) {
     void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
         switch (request) {
+            case AdminRequest.DescribeScrubs(List<GroupId> groups, ScrubOrder order) -> {
+                if (order.files()) {
+                    files.want();
+                }
+                boolean isOn = featureLevel.getAsInt() >= FeatureLevel.SCRUB;
+                gather(
+                        shard -> shard.scrubs(groups, order),
+                        all -> reply.accept(new AdminResponse.Scrubs(isOn, all, files.report())));
+            }
             case AdminRequest.CountReplicas _ ->
                     gather(ShardRunner::status, all -> reply.accept(counts(all)));
             case AdminRequest.DescribeReplicas(List<GroupId> groups) ->
@@ -33,10 +46,9 @@ record OwnReplicas(NodeId self, List<ShardRunner> shards) {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
-    private void gather(
-            Function<ShardRunner, CompletableFuture<List<ReplicaStatus>>> ask,
-            Consumer<List<ReplicaStatus>> then) {
-        List<CompletableFuture<List<ReplicaStatus>>> told = shards.stream().map(ask).toList();
+    private <T> void gather(
+            Function<ShardRunner, CompletableFuture<List<T>>> ask, Consumer<List<T>> then) {
+        List<CompletableFuture<List<T>>> told = shards.stream().map(ask).toList();
         CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new))
                 .thenRun(() ->
                         then.accept(told.stream().flatMap(each -> each.join().stream()).toList()));

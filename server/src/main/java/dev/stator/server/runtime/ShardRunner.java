@@ -1,5 +1,8 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.wire.ScrubOrder;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
@@ -95,6 +98,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
             return Optional.empty();
         }
 
+        /** Returns empty if the node has no scrub. */
+        default Optional<NodeScrub> scrub() {
+            return Optional.empty();
+        }
+
         default boolean diskIsFull() {
             return false;
         }
@@ -117,6 +125,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     private volatile long snapshotBytes;
     private final StorageShard shard;
     private final ShardGets gets;
+    private final Optional<ShardScrub> scrub;
     private final ClientCalls clientCalls = new ClientCalls(this::take, this::send);
     private final SplitLimits splitLimits = SplitProperties.limits();
 
@@ -131,6 +140,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         this.setup = setup;
         this.loop = loop;
         this.gets = new ShardGets(node::store, node::readers, loop, node::fail);
+        this.scrub =
+                node.scrub().map(shared -> new ShardScrub(node, shared, this::resume, this::copy));
         this.shard = new StorageShard(setup, this, loop.nowNanos());
     }
 
@@ -267,6 +278,20 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         return told;
     }
 
+    /** Returns the scrubs of all its replicas. */
+    public CompletableFuture<List<ScrubReport>> scrubs() {
+        CompletableFuture<List<ScrubReport>> told = new CompletableFuture<>();
+        loop.execute(() -> told.complete(shard.scrubs(loop.nowNanos())));
+        return told;
+    }
+
+    /** Passes an order on, and returns the scrubs of those of these groups that the shard has. */
+    CompletableFuture<List<ScrubReport>> scrubs(List<GroupId> groups, ScrubOrder order) {
+        CompletableFuture<List<ScrubReport>> told = new CompletableFuture<>();
+        loop.execute(() -> told.complete(shard.scrubs(groups, order, loop.nowNanos())));
+        return told;
+    }
+
     public void close() {
         loop.close();
     }
@@ -274,6 +299,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     /** Closes what the loop, which has ended, held open in the store; nothing reads it any more. */
     public void closeViews() {
         shard.close();
+        scrub.ifPresent(ShardScrub::close);
     }
 
     // ---- EventLoop.Owner
@@ -324,6 +350,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public SplitLimits splitLimits() {
         return splitLimits;
+    }
+
+    @Override
+    public Optional<ScrubPort> scrub() {
+        return scrub.map(ScrubPort.class::cast);
     }
 
     @Override
@@ -434,9 +465,13 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         node.copiers().execute(() -> read(reading, _ -> {}));
     }
 
-    /** A read that may fail. */
-    private interface Read {
-        void run() throws IOException;
+    private void copy(Read read, Runnable then, Consumer<String> damaged) {
+        Read reading =
+                () -> {
+                    read.run();
+                    resume(then);
+                };
+        node.copiers().execute(() -> read(reading, damaged));
     }
 
     private void read(Read read, Consumer<String> damaged) {
@@ -468,12 +503,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
 
             @Override
             public void scan(StoreScan scan, Runnable then, Consumer<String> damaged) {
-                Read reading =
-                        () -> {
-                            scanNow(view, scan);
-                            resume(then);
-                        };
-                node.copiers().execute(() -> read(reading, damaged));
+                copy(() -> scanNow(view, scan), then, damaged);
             }
 
             @Override

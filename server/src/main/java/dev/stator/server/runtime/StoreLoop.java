@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.storage.store.StoreView;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -148,6 +149,8 @@ public final class StoreLoop implements AutoCloseable {
 
     private record Flush(Runnable then) implements Task {}
 
+    private record View(Consumer<StoreView> then) implements Task {}
+
     /** A flush has ended. */
     private record Flushed(Map<Long, Long> lsns, List<Runnable> askedFor) implements Task {}
 
@@ -239,6 +242,15 @@ public final class StoreLoop implements AutoCloseable {
     /** Has the store ingest a finished file, in its place among the shard's batches. */
     void ingest(StoreFile file) {
         submit(new Ingest(file));
+    }
+
+    /**
+     * Opens a view in its place among the shard's batches; {@code then} is called by the writing
+     * thread.
+     */
+    void view(Consumer<StoreView> then) {
+        submit(new View(then));
+        LockSupport.unpark(thread);
     }
 
     /** Gives the change log an entry at once, so that it can be read. By the group's thread. */
@@ -417,6 +429,10 @@ public final class StoreLoop implements AutoCloseable {
                 }
                 case Ingest(StoreFile file) -> ingestNow(file);
                 case Flush(Runnable then) -> flushesAskedFor.add(then);
+                case View(Consumer<StoreView> then) -> {
+                    write();
+                    then.accept(store.view());
+                }
                 case Flushed flushed -> take(flushed);
                 case Disown disown -> take(disown);
             }

@@ -1,5 +1,6 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
@@ -67,13 +68,23 @@ final class StoredLevels {
             case Command.TrackedChange _, Command.ExpiriesChanged _ -> 2;
             case Command.SplitOff _, Command.SplitDeclined _ -> 6;
             case Command.RecordsInLog _ -> 8;
+            case Command.Scrubbed _ -> 9;
         };
     }
 
     /** Returns the level of a replica's state in the store. The pattern names every field. */
     static int ofState(PartitionState state) {
         return switch (state) {
-            case PartitionState(var _, var _, var records, var configuration, var splits) -> {
+            case PartitionState(
+                            var _,
+                            var _,
+                            var records,
+                            var configuration,
+                            var splits,
+                            var scrub) -> {
+                if (!scrub.equals(ScrubState.NONE)) {
+                    yield 9;
+                }
                 if (records.areInLog()) {
                     yield 8;
                 }

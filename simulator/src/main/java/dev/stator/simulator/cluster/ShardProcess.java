@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
@@ -538,6 +539,21 @@ final class ShardProcess implements ShardPort {
     @Override
     public IncomingFile newStoreFile(Runnable failed) {
         return new SimulatedFile(process, random, then -> event(_ -> then.run()), failed);
+    }
+
+    @Override
+    public Optional<ScrubPort> scrub() {
+        return process.node()
+                .cluster()
+                .scrub()
+                .map(scrub ->
+                        scrub.portOf(
+                                then -> process.storeProcess().afterBatches(then),
+                                this::viewStore,
+                                then ->
+                                        process.after(
+                                                0, () -> event(now -> shard.resume(then, now))),
+                                this::diskIsFull));
     }
 
     @Override

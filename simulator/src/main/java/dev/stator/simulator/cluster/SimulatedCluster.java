@@ -96,6 +96,7 @@ public final class SimulatedCluster {
 
     private final Simulation simulation;
     private final Setup setup;
+    private Optional<SimulatedScrub> scrub = Optional.empty();
     private final SplittableRandom random;
     private final SimulatedNetwork network;
     private final ClusterObserver observer;
@@ -169,6 +170,15 @@ public final class SimulatedCluster {
 
     public Simulation simulation() {
         return simulation;
+    }
+
+    /** Gives the nodes a scrub. None may have started yet. */
+    public void addScrub(SimulatedScrub added) {
+        scrub = Optional.of(added);
+    }
+
+    Optional<SimulatedScrub> scrub() {
+        return scrub;
     }
 
     public Setup setup() {

@@ -59,6 +59,8 @@ final class StoreProcess {
 
     private record Flush(Runnable then) implements Task {}
 
+    private record Between(Runnable then) implements Task {}
+
     private final NodeProcess process;
     private final MemoryPartitionStore store;
     private final Listener listener;
@@ -90,6 +92,12 @@ final class StoreProcess {
 
     void ingest(StoreFile file) {
         submit(new Ingest(file));
+    }
+
+    /** Runs something when the store has the batches given so far, and no later ones. */
+    void afterBatches(Runnable then) {
+        submit(new Between(then));
+        hasten(Urgency.NOW);
     }
 
     void flush(Runnable then) {
@@ -199,6 +207,9 @@ final class StoreProcess {
                 throw new UncheckedIOException(e);
             }
             process.node().simulation().happened(RareEvent.FILE_INGESTED);
+        }
+        if (task instanceof Between(Runnable then)) {
+            then.run();
         }
         if (task instanceof Disown said) {
             take(said);

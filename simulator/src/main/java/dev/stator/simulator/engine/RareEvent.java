@@ -157,6 +157,8 @@ public enum RareEvent {
     INDEX_REPAIR_BEGUN(
             "a leader finds that change records are lost, or that an index is in repair"),
     INDEX_REPAIRED("a partition has repaired an index from its items"),
+    SCRUB_MET_DAMAGE("the scrub meets a row that fails its checksum"),
+    SCRUB_HEALED("the scrub heals a row that was wrong behind its checksum"),
     INDEX_CHANGE_UNKNOWN("whether an index is made or deleted stays unknown at first");
 
     private final String description;

@@ -80,6 +80,7 @@ final class AnswersUncommitted implements ShardPlant {
                     Command.SplitOff _,
                     Command.SplitDeclined _,
                     Command.RecordsInLog _,
+                    Command.Scrubbed _,
                     Command.RecordsTrimmed _ ->
                     List.of();
         };

@@ -52,6 +52,13 @@ final class ChangeFiles {
         return null;
     }
 
+    /** Opens a file for a reader, or returns null if it was sealed or deleted meanwhile. */
+    synchronized @Nullable DiskFile open(ChangeFile.Name name) throws IOException {
+        return files.stream().anyMatch(file -> file.name().equals(name))
+                ? disk.open(name.toString())
+                : null;
+    }
+
     synchronized List<ChangeFile> all() {
         return List.copyOf(files);
     }

@@ -1,5 +1,7 @@
 package dev.stator.storage.changelog;
 
+import java.util.SortedSet;
+import java.util.TreeSet;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
@@ -15,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -248,6 +251,31 @@ public final class ChangeLog implements AutoCloseable {
         try (GroupReading reading = new GroupReading(this, group.value(), range, visitor)) {
             return reading.run();
         }
+    }
+
+    /**
+     * Reads every block for its checksum, and returns the names of the damaged files. Any thread
+     * may call it.
+     *
+     * @param goesOn is told the size of each block that was read; false ends the check
+     */
+    public SortedSet<String> check(IntPredicate goesOn) throws IOException {
+        SortedSet<String> found = new TreeSet<>();
+        for (ChangeFile file : files.all()) {
+            try (DiskFile opened = files.open(file.name())) {
+                for (int i = 0; opened != null && i < file.index().size(); i++) {
+                    Block block = file.index().block(i);
+                    if (BlockReader.read(opened, file.name().format(node), block) == null) {
+                        damaged(file.name(), block);
+                        found.add(file.name().toString());
+                    }
+                    if (!goesOn.test(block.length())) {
+                        return found;
+                    }
+                }
+            }
+        }
+        return found;
     }
 
     GivenEntries given() {

@@ -1,5 +1,6 @@
 package dev.stator.storage.store;
 
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
@@ -57,6 +58,16 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
     default StoreSpace fitInto(long compactionRoomBytes) throws IOException {
         return StoreSpace.NONE;
     }
+
+    /**
+     * Reads the files that hold a range for their checksums, past the block cache.
+     *
+     * @throws CorruptStoreException as a scan that meets the damage does
+     */
+    default void checkFiles(StoreRange range) throws IOException {}
+
+    /** Reads the files that hold the positions in the same way. */
+    default void checkFilesOfPositions() throws IOException {}
 
     /** The store as it is now, to read from. */
     StoreView view();

@@ -357,6 +357,16 @@ public final class ReplaceableStore implements PartitionStore {
     }
 
     @Override
+    public void checkFiles(StoreRange range) throws IOException {
+        visit(present -> present.checkFiles(range));
+    }
+
+    @Override
+    public void checkFilesOfPositions() throws IOException {
+        visit(RocksPartitionStore::checkFilesOfPositions);
+    }
+
+    @Override
     public StoreSpace fitInto(long compactionRoomBytes) throws IOException {
         try {
             return read(present -> present.fitInto(compactionRoomBytes));

@@ -506,6 +506,30 @@ public final class RocksPartitionStore implements PartitionStore {
     }
 
     @Override
+    public void checkFiles(StoreRange range) throws IOException {
+        guard.enter();
+        try {
+            TableFileCheck.items(db, range);
+        } catch (RocksDBException e) {
+            throw failure("checking its files", e);
+        } finally {
+            guard.leave();
+        }
+    }
+
+    @Override
+    public void checkFilesOfPositions() throws IOException {
+        guard.enter();
+        try {
+            TableFileCheck.positions(db);
+        } catch (RocksDBException e) {
+            throw failure("checking its files", e);
+        } finally {
+            guard.leave();
+        }
+    }
+
+    @Override
     public StoreView view() {
         guard.enter();
         return new View(holes, db.getSnapshot());

@@ -1,5 +1,9 @@
 package dev.stator.tools.cli;
 
+import java.util.Iterator;
+import java.util.Map;
+import dev.stator.tools.report.ScrubTable;
+import java.util.StringJoiner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.tools.client.WaitingClient;
@@ -13,6 +17,9 @@ import java.util.Optional;
 record AdminClient(WaitingClient client) {
     private static final String OPERATIONS = "StatorAdmin_20261221.";
     private static final int SERVER_ERROR = 500;
+
+    /** The most groups that one request may want scrubbed. */
+    private static final int WANTED_MAX = 1_000;
 
     /** The node has waited in vain for the control plane, which needs a quorum to answer. */
     static final class NoQuorumException extends IOException {
@@ -69,6 +76,48 @@ record AdminClient(WaitingClient client) {
         }
     }
 
+    /**
+     * Lists the scrubs of all groups.
+     *
+     * @param wanted the groups that are to be scrubbed now, with the number that the pass must
+     *     exceed
+     * @param checksFiles whether the nodes are to check their own files now
+     */
+    ScrubTable scrubs(Map<String, Long> wanted, boolean checksFiles)
+            throws IOException, InterruptedException {
+        ScrubTable all = new ScrubTable();
+        Iterator<Map.Entry<String, Long>> left = wanted.entrySet().iterator();
+        Optional<String> after = Optional.of("0");
+        while (after.isPresent()) {
+            StringJoiner passes = new StringJoiner(",", "{", "}");
+            for (int i = 0; i < WANTED_MAX && left.hasNext(); i++) {
+                Map.Entry<String, Long> pass = left.next();
+                passes.add(quoted(pass.getKey()) + ":" + pass.getValue());
+            }
+            after =
+                    all.add(
+                            ask(
+                                    "ListScrubs",
+                                    "{\"StartAfter\":%s,\"PassesAfter\":%s,\"CheckFiles\":%s}"
+                                            .formatted(
+                                                    quoted(after.get()),
+                                                    passes,
+                                                    checksFiles && after.get().equals("0"))));
+        }
+        return all;
+    }
+
+    private void addScrubs(Health health) throws IOException, InterruptedException {
+        try {
+            health.add(scrubs(Map.of(), false));
+        } catch (RefusedCallException e) {
+            // A server of an earlier version has no scrub.
+            if (!String.valueOf(e.getMessage()).contains("UnknownOperation")) {
+                throw e;
+            }
+        }
+    }
+
     Health health() throws IOException, InterruptedException {
         try {
             Health health = Health.of(NodePage.of(ask("ListNodes", "{}")));
@@ -78,6 +127,7 @@ record AdminClient(WaitingClient client) {
                 health.add(page);
                 after = page.last();
             }
+            addScrubs(health);
             return health;
         } catch (NoQuorumException e) {
             return Health.withoutQuorum(NodePage.of(nodesAsHeard().orElse("{}")));

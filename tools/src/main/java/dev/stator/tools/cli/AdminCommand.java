@@ -1,5 +1,8 @@
 package dev.stator.tools.cli;
 
+import java.util.List;
+import dev.stator.tools.report.ScrubTable;
+import dev.stator.tools.report.WantedScrub;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.EventLines;
@@ -22,6 +25,11 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class AdminCommand {
     private static final long WAIT_STEP_MILLIS = 500;
 
+    /** A wanted scrub is given up once no pass has moved for this long. */
+    private static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long SCRUB_STEP_MILLIS = 200;
+
     private final PrintStream out;
     private final Map<String, String> environment;
 
@@ -40,6 +48,7 @@ final class AdminCommand {
                         .addSubcommand("groups", new Groups().commandLine())
                         .addSubcommand("tables", new Tables().commandLine())
                         .addSubcommand("partitions", new Partitions().commandLine())
+                        .addSubcommand("scrub", new Scrub().commandLine())
                         .addSubcommand("events", new Events().commandLine())
                         .addSubcommand("drain", new Drain("drain", true).commandLine())
                         .addSubcommand("undrain", new Drain("undrain", false).commandLine())
@@ -214,6 +223,90 @@ final class AdminCommand {
                 throw new IOException("there is no table '" + name + "'");
             }
             return all.partitions(asJson);
+        }
+    }
+
+    private final class Scrub extends Question {
+        private final PositionalParamSpec table =
+                PositionalParamSpec.builder()
+                        .type(String.class)
+                        .arity("0..1")
+                        .paramLabel("TABLE")
+                        .description("Only those of this table and its indexes.")
+                        .build();
+        private final OptionSpec now =
+                OptionSpec.builder("--now")
+                        .type(boolean.class)
+                        .defaultValue("false")
+                        .description(
+                                "Run a pass and wait for it. Exit with 0 only if it finds all copies equal.")
+                        .build();
+
+        Scrub() {
+            super(
+                    "scrub",
+                    "Lists for each partition when its copies were compared, which ones, and the findings.");
+            spec().addPositional(table).addOption(now);
+        }
+
+        @Override
+        String operation() {
+            return "ListScrubs";
+        }
+
+        @Override
+        String body() {
+            return "{}";
+        }
+
+        @Override
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            ScrubTable first = list(client, Map.of(), false);
+            if (!now.<Boolean>getValue()) {
+                out.println(asJson ? first.asJson(List.of()) : first.forPeople());
+                return ToolsCommand.OK;
+            }
+            if (!first.isOn()) {
+                throw new IOException("the scrub needs feature level 9, which is not in force");
+            }
+            WantedScrub wanted = await(client);
+            out.println(asJson ? wanted.asJson() : wanted.forPeople());
+            return wanted.outcome() == WantedScrub.Outcome.EQUAL
+                    ? ToolsCommand.OK
+                    : ToolsCommand.FAILED;
+        }
+
+        /** Errors are waited out: healing a leader of the system group moves the control plane. */
+        private WantedScrub await(AdminClient client) throws IOException, InterruptedException {
+            WantedScrub wanted = new WantedScrub(table.getValue() == null);
+            long movedNanos = System.nanoTime();
+            while (true) {
+                boolean isStalled = System.nanoTime() - movedNanos >= STALLED_NANOS;
+                try {
+                    if (wanted.take(list(client, wanted.awaited(), wanted.asksForFiles()))) {
+                        movedNanos = System.nanoTime();
+                        isStalled = false;
+                    }
+                    if (wanted.isDone() || isStalled) {
+                        return wanted;
+                    }
+                } catch (IOException e) {
+                    if (isStalled || e instanceof AdminClient.RefusedCallException) {
+                        throw e;
+                    }
+                }
+                Thread.sleep(SCRUB_STEP_MILLIS);
+            }
+        }
+
+        private ScrubTable list(AdminClient client, Map<String, Long> wanted, boolean checksFiles)
+                throws IOException, InterruptedException {
+            ScrubTable all = client.scrubs(wanted, checksFiles);
+            String name = table.getValue();
+            if (name != null && !all.keepOnly(name)) {
+                throw new AdminClient.RefusedCallException("there is no table '" + name + "'");
+            }
+            return all;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.tools.fuzz;
 
+import dev.stator.tools.json.Json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 

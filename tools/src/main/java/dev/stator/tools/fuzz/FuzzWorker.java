@@ -1,5 +1,6 @@
 package dev.stator.tools.fuzz;
 
+import dev.stator.tools.json.Json;
 import dev.stator.tools.fuzz.FuzzConnection.HangException;
 import dev.stator.tools.fuzz.FuzzConnection.Reply;
 import java.io.IOException;

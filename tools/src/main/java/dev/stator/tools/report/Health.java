@@ -1,5 +1,7 @@
 package dev.stator.tools.report;
 
+import dev.stator.tools.json.Json;
+import java.util.OptionalLong;
 import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
 import java.util.Comparator;
@@ -17,7 +19,8 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * Sums up the answers of ListNodes and ListGroups. A cluster is healthy where every partition has a
- * leader and three whole replicas that keep up with it; the system group counts as a partition.
+ * leader and three whole replicas that keep up with it; the system group counts as a partition. The
+ * scrub must have no open finding, and must not be overdue.
  */
 public final class Health {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -31,6 +34,11 @@ public final class Health {
     private final Map<Cause, Problem> problems =
             new TreeMap<>(Comparator.comparing(Cause::kind).thenComparing(Cause::node));
     private long partitions;
+
+    /** The age of the oldest verification; empty if no partition was verified yet. */
+    private OptionalLong oldestSeconds = OptionalLong.empty();
+
+    private long findings;
 
     private record Cause(Kind kind, String node) {}
 
@@ -115,6 +123,43 @@ public final class Health {
         }
     }
 
+    public void add(ScrubTable scrubs) {
+        for (ScrubbedGroup group : scrubs.groups()) {
+            findings += group.findings().size();
+            if (group.wasVerified()) {
+                oldestSeconds =
+                        OptionalLong.of(Math.max(oldestSeconds.orElse(0), group.ageSeconds()));
+            }
+            if (group.hasOpenFinding()) {
+                note(Kind.SCRUB_FINDING, "", "").add(group.id(), group.table());
+            }
+            if (group.isOverdue()) {
+                note(Kind.SCRUB_OVERDUE, "", "").add(group.id(), group.table());
+            }
+        }
+        for (Json node : scrubs.nodes()) {
+            List<String> damaged = ScrubbedGroup.texts(node, "DamagedFiles");
+            if (!damaged.isEmpty()) {
+                note(Kind.DAMAGED_FILES, node.member("Node").text(), String.join(", ", damaged));
+            }
+        }
+    }
+
+    /** Returns the end of a healthy cluster's line; empty before the scrub has anything to say. */
+    private String scrub() {
+        if (oldestSeconds.isEmpty() && findings == 0) {
+            return "";
+        }
+        String oldest =
+                oldestSeconds.isEmpty()
+                        ? ""
+                        : "oldest verification %s ago, "
+                                .formatted(ScrubbedGroup.age(oldestSeconds.getAsLong()));
+        return "; scrub: "
+                + oldest
+                + (findings == 0 ? "no findings" : Problem.counted(findings, "closed finding"));
+    }
+
     private Optional<Kind> flaw(GroupPage.Replica member) {
         return switch (member.state()) {
             case "OK" ->
@@ -152,14 +197,15 @@ public final class Health {
     /** Returns one line for a healthy cluster; else the status, and a line for each problem. */
     public String forPeople() {
         if (isHealthy()) {
-            return "healthy: %s, each with a leader and three whole replicas%s"
+            return "healthy: %s, each with a leader and three whole replicas%s%s"
                     .formatted(
                             Problem.counted(partitions, "partition"),
                             unanswering.isEmpty()
                                     ? ""
                                     : "; no answer from "
                                             + String.join(", ", unanswering)
-                                            + ", which no partition needs");
+                                            + ", which no partition needs",
+                            scrub());
         }
         String head =
                 status() == Status.UNKNOWN
@@ -177,6 +223,9 @@ public final class Health {
             out.writeStartObject();
             out.writeStringProperty("Status", status().name());
             out.writeNumberProperty("Partitions", partitions);
+            oldestSeconds.ifPresent(
+                    seconds -> out.writeNumberProperty("OldestVerificationSeconds", seconds));
+            out.writeNumberProperty("ScrubFindings", findings);
             out.writeArrayPropertyStart("Problems");
             problems.values().forEach(problem -> problem.write(out));
             out.writeEndArray();

@@ -19,6 +19,8 @@ final class Problem {
         NO_WHOLE_REPLICA("no whole replica"),
         ONE_WHOLE_REPLICA("two of three replicas are not whole"),
         TWO_WHOLE_REPLICAS("one of three replicas is not whole"),
+        SCRUB_FINDING("the scrub has found differences that it has not healed"),
+        DAMAGED_FILES("node %s has damaged files"),
         DAMAGED("node %s has damaged replicas"),
         STOPPED("node %s has replicas that have stopped"),
         AWAY("node %s does not answer"),
@@ -26,6 +28,7 @@ final class Problem {
         INCOMPLETE("node %s waits for items"),
         BEHIND("node %s is behind the leader"),
         ABSENT("node %s has no vote while a log replica stands in for it"),
+        SCRUB_OVERDUE("not verified by the scrub for two periods"),
         UNKNOWN(
                 "node %s cannot be checked: it or the leader is below feature level 9, or was not asked in time");
 
@@ -58,10 +61,14 @@ final class Problem {
     }
 
     void add(GroupPage.Group group) {
+        add(group.id(), group.table());
+    }
+
+    void add(String group, String table) {
         partitions++;
-        tables.add(group.table());
+        tables.add(table);
         if (groups.size() < NAMED_MAX) {
-            groups.add(group.id());
+            groups.add(group);
         }
     }
 

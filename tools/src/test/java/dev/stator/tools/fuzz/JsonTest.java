@@ -1,5 +1,6 @@
 package dev.stator.tools.fuzz;
 
+import dev.stator.tools.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,6 @@
 package dev.stator.core.node.port;
 
+import java.util.Optional;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
@@ -239,6 +240,11 @@ public interface ShardPort {
 
     default SplitLimits splitLimits() {
         return SplitLimits.DEFAULT;
+    }
+
+    /** Returns empty if the shard neither scrubs nor takes part in the scrubs of others. */
+    default Optional<ScrubPort> scrub() {
+        return Optional.empty();
     }
 
     /** Returns whether this node may lead groups. */

@@ -47,6 +47,7 @@ public final class HostedReplica
     private final IndexMaintenance indexes;
     private final ReplicaStorage storage;
     private final WakeQueue.Link link = new WakeQueue.Link(this);
+    private final long openedNanos;
     private long recordsPersisted;
     private boolean wantsFlush;
     private boolean stopped;
@@ -61,6 +62,7 @@ public final class HostedReplica
         this.shard = shard;
         this.host = host;
         this.descriptor = descriptor;
+        this.openedNanos = shard.nowNanos();
         this.indexes = new IndexMaintenance(this, shard, host.backlogs());
         this.group = new ReplicationGroup(origin, shard.limits(), shard.leases(), this);
         this.storage = new ReplicaStorage(shard, host, this, position);
@@ -135,6 +137,11 @@ public final class HostedReplica
     /** Returns the descriptor with the range that the partition has in an encoded state. */
     public ReplicaDescriptor descriptorAt(byte[] state) {
         return PartitionState.decode(state).splits().narrow(descriptor);
+    }
+
+    /** Returns when the replica was created or recovered in this run of the node. */
+    public long openedNanos() {
+        return openedNanos;
     }
 
     public IndexMaintenance indexes() {

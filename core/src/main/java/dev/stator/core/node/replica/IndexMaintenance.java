@@ -1,5 +1,7 @@
 package dev.stator.core.node.replica;
 
+import dev.stator.core.changes.EntryLookup;
+import dev.stator.replication.GroupId;
 import dev.stator.core.changes.EntryListing;
 import dev.stator.core.changes.FeedHost;
 import dev.stator.core.changes.Propagator;
@@ -140,6 +142,10 @@ public final class IndexMaintenance implements FeedHost {
         propagator.tellProgress();
     }
 
+    public Propagator propagator() {
+        return propagator;
+    }
+
     public SequencedMap<TableId, Propagator.Lag> lags() {
         return propagator.lags();
     }
@@ -175,7 +181,24 @@ public final class IndexMaintenance implements FeedHost {
             case EndStreamShard end -> endStreamShard(from, end);
             case TakeChanges take -> take(from, take);
             case AskLog ask -> tellLog(from, ask);
-            case ListEntries list -> list(from, list);
+            case ListEntries list ->
+                    list(
+                            from,
+                            list,
+                            list.source(),
+                            answer -> EntryListing.list(replica.partition(), list, answer));
+            case IndexMessage.FindEntries find ->
+                    list(
+                            from,
+                            find,
+                            find.source(),
+                            answer ->
+                                    new EntryLookup(
+                                                    replica.partition(),
+                                                    replica.storage(),
+                                                    find,
+                                                    answer)
+                                            .begin());
             case ChangesTaken _, EntriesListed _, LogTold _ -> {
                 propagator.answered(from.node(), message);
                 advance();
@@ -280,7 +303,11 @@ public final class IndexMaintenance implements FeedHost {
         }
     }
 
-    private void list(Address from, ListEntries list) {
+    private void list(
+            Address from,
+            IndexMessage list,
+            GroupId source,
+            Consumer<Consumer<Optional<EntriesListed>>> listing) {
         Consumer<Optional<EntriesListed>> answer =
                 listed ->
                         send(
@@ -290,10 +317,10 @@ public final class IndexMaintenance implements FeedHost {
                                         : new ChangesNotTaken(
                                                 list.callId(),
                                                 list.group(),
-                                                list.source(),
+                                                source,
                                                 replica.storage().leader()));
         if (replica.isUsable()) {
-            EntryListing.list(replica.partition(), list, answer);
+            listing.accept(answer);
         } else {
             answer.accept(Optional.empty());
         }

@@ -87,7 +87,7 @@ final class Census {
 
         long ballotRound();
 
-        /** Returns the last LSN that the store has applied. */
+        /** Returns the last LSN that the store has applied, apart from the entries of the scrub. */
         long appliedLsn();
 
         /** Returns the range of the store that has the replica's items. */

@@ -25,7 +25,7 @@ record CountedReplica(HostedReplica replica) implements Census.Subject {
 
     @Override
     public long appliedLsn() {
-        return replica.partition().appliedLsn();
+        return Math.min(replica.partition().appliedLsn(), replica.partition().changedLsn());
     }
 
     @Override

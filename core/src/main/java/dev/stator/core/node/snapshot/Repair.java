@@ -1,5 +1,6 @@
 package dev.stator.core.node.snapshot;
 
+import java.util.function.Consumer;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.replica.HostedReplica;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * written since the round began has its last value, and any other one is the same at all three
  * LSNs. The result replaces the range in one batch. The module Repairing specifies it.
  *
+ * <p>The scrub heals wrong rows by one such round, with a member that it names. Only a follower is
+ * healed: a leader has evaluated writes on its rows, and keeps some of them in memory.
+ *
  * <p>A leader whose damage lasts hands over, each time after twice as long: another member may be
  * able to serve these keys, or to go on with a snapshot.
  */
@@ -56,6 +60,10 @@ final class Repair {
     private final Timing timing;
     private final LongSupplier ids;
     private @Nullable Round round;
+
+    /** Whether the replica has had damage, and not only wrong rows. */
+    private boolean hadDamage;
+
     private int rounds;
     private int roundsInVain;
     private long roundAtNanos;
@@ -82,6 +90,29 @@ final class Repair {
     /** Notes a failed read. The store may not know yet which keys are damaged. */
     void met() {
         metUntilNanos = shard.nowNanos() + timing.leaseNanos();
+    }
+
+    /** Notes that the replica has damage, and returns whether that is news. */
+    boolean noteDamage() {
+        boolean isNews = !hadDamage;
+        hadDamage = true;
+        return isNews;
+    }
+
+    boolean hadDamage() {
+        return hadDamage;
+    }
+
+    /**
+     * Replaces a range by the rows of one member, and then tells whether all of it was replaced.
+     */
+    void heal(StoreRange range, NodeId member, Consumer<Boolean> then) {
+        round = new Round(member, new ArrayDeque<>(List.of(range)), then);
+        round.advance();
+    }
+
+    boolean heals() {
+        return round != null && round.healed != null;
     }
 
     boolean wasMetLately() {
@@ -134,7 +165,7 @@ final class Repair {
                 && replica.partition().committedLsn() > 0
                 && !others.isEmpty()
                 && !damaged.isEmpty()) {
-            round = new Round(others.get(Math.floorMod(rounds++, others.size())), damaged);
+            round = new Round(others.get(Math.floorMod(rounds++, others.size())), damaged, null);
         }
     }
 
@@ -170,9 +201,16 @@ final class Repair {
         /** The member's answer, kept until the replica has taken its LSN. */
         private @Nullable RowsFound answer;
 
-        Round(NodeId member, Deque<StoreRange> left) {
+        /** Is told the outcome of a round that heals; null in a round that repairs damage. */
+        private final @Nullable Consumer<Boolean> healed;
+
+        /** Whether the member could not read a part of what it was asked for. */
+        private boolean hasGap;
+
+        Round(NodeId member, Deque<StoreRange> left, @Nullable Consumer<Boolean> healed) {
             this.member = member;
             this.left = left;
+            this.healed = healed;
         }
 
         void note(StoreBatch batch) {
@@ -204,8 +242,9 @@ final class Repair {
         void advance() {
             if (!replica.isUsable()
                     || replica.partition() != partition
-                    || !partition.descriptor().equals(descriptor)) {
-                end(); // A snapshot or a split has come between.
+                    || !partition.descriptor().equals(descriptor)
+                    || (healed != null && replica.leads())) {
+                end(); // A snapshot, a split or an election has come between.
                 return;
             }
             if (answer != null && answer.lsn() <= notedLsn) {
@@ -226,6 +265,7 @@ final class Repair {
         }
 
         private void take(RowsFound found) {
+            hasGap |= !Arrays.equals(found.range().from(), left.element().from());
             if (!found.range().isEmpty()) {
                 replace(found);
                 roundsInVain = 0;
@@ -256,6 +296,9 @@ final class Repair {
                             .filter(StoreWrite.Put.class::isInstance)
                             .toList();
             shard.port().repairStore(partition.replacing(found.range(), puts));
+            if (healed != null) {
+                partition.distrustCache();
+            }
             shard.port().hastenStore(Urgency.NOW);
             pace.spend(StoreWrite.sizeBytes(puts), shard.nowNanos());
         }
@@ -268,6 +311,9 @@ final class Repair {
             round = null;
             int doublings = Math.min(roundsInVain++, DOUBLINGS_MAX);
             roundAtNanos = shard.nowNanos() + (timing.retransmitNanos() << doublings);
+            if (healed != null) {
+                healed.accept(left.isEmpty() && !hasGap);
+            }
         }
     }
 }

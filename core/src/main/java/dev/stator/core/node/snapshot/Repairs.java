@@ -1,5 +1,7 @@
 package dev.stator.core.node.snapshot;
 
+import java.util.function.Consumer;
+import dev.stator.replication.NodeId;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.port.ShardPort;
@@ -86,12 +88,31 @@ public final class Repairs {
     }
 
     private Repair repairOf(HostedReplica replica, String detail) {
-        return repairs.computeIfAbsent(
-                replica,
-                _ -> {
-                    shard.port().damageFound(replica.id(), detail);
-                    return new Repair(shard, pace, replica, () -> ++lastId);
-                });
+        Repair repair = repairs.computeIfAbsent(replica, this::newRepair);
+        if (repair.noteDamage()) {
+            shard.port().damageFound(replica.id(), detail);
+        }
+        return repair;
+    }
+
+    private Repair newRepair(HostedReplica replica) {
+        return new Repair(shard, pace, replica, () -> ++lastId);
+    }
+
+    /**
+     * Replaces a range in which the scrub has found wrong rows by the rows of another member.
+     *
+     * @param then is told whether the store was given all of them; at once if the replica is under
+     *     repair
+     */
+    public void heal(
+            HostedReplica replica, StoreRange range, NodeId member, Consumer<Boolean> then) {
+        Repair repair = repairs.computeIfAbsent(replica, this::newRepair);
+        if (repair.fetches() || isDamaged(replica)) {
+            then.accept(false);
+        } else {
+            repair.heal(range, member, then);
+        }
     }
 
     /** Returns the replica's repair, or null if it has none. */
@@ -128,13 +149,13 @@ public final class Repairs {
         for (Map.Entry<HostedReplica, Repair> each : List.copyOf(repairs.entrySet())) {
             HostedReplica replica = each.getKey();
             Repair repair = each.getValue();
-            if (isDamaged(replica)) {
+            if (repair.heals() || isDamaged(replica)) {
                 fetches -= repair.fetches() ? 1 : 0;
                 repair.onTick(fetches < FETCHES_MAX);
                 fetches += repair.fetches() ? 1 : 0;
             } else {
                 repairs.remove(replica);
-                if (replica.isUsable()) {
+                if (replica.isUsable() && repair.hadDamage()) {
                     shard.port().flushStore(() -> shard.port().damageRepaired(replica.id()));
                 }
             }

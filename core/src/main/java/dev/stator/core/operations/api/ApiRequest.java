@@ -34,6 +34,7 @@ public sealed interface ApiRequest
                 ListNodesRequest,
                 ListGroupsRequest,
                 ListPartitionsRequest,
+                ListScrubsRequest,
                 ListEventsRequest,
                 DrainNodeRequest,
                 RemoveNodeRequest,

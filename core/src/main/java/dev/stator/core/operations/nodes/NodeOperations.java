@@ -1,5 +1,7 @@
 package dev.stator.core.operations.nodes;
 
+import java.util.function.Consumer;
+import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.ListGroupsRequest;
@@ -31,15 +33,29 @@ public final class NodeOperations {
     }
 
     public static void list(ListGroupsRequest request, OperationContext context) {
+        listGroups(request, context, page -> new GroupListing(context, page).start());
+    }
+
+    private static void listGroups(
+            ListGroupsRequest request,
+            OperationContext context,
+            Consumer<AdminResponse.Groups> then) {
         context.callAdmin(
                 new AdminRequest.ListGroups(request.after(), request.limit()),
                 response -> {
                     switch (response) {
-                        case AdminResponse.Groups page -> new GroupListing(context, page).start();
+                        case AdminResponse.Groups page -> then.accept(page);
                         case AdminResponse.Failed(var error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }
                 });
+    }
+
+    public static void list(ListScrubsRequest request, OperationContext context) {
+        listGroups(
+                request.page(),
+                context,
+                page -> ScrubListing.start(context, page, request.order()));
     }
 
     public static void list(ListPartitionsRequest request, OperationContext context) {

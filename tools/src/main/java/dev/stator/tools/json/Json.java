@@ -1,4 +1,4 @@
-package dev.stator.tools.fuzz;
+package dev.stator.tools.json;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 
 /** A JSON value that can be changed, and that may hold what JSON does not allow. */
-sealed interface Json {
+public sealed interface Json {
     /** Beyond what any answer holds. */
     int NAME_LENGTH_MAX = 1 << 20;
 
@@ -72,6 +72,20 @@ sealed interface Json {
             }
         }
         return new Raw("");
+    }
+
+    /** Returns a string, or the literal of a number or name; empty for anything else. */
+    default String text() {
+        return switch (this) {
+            case Text(String value) -> value;
+            case Raw(String literal) -> literal;
+            case Obj _, Arr _ -> "";
+        };
+    }
+
+    /** Returns the elements of an array; none for anything else. */
+    default List<Json> list() {
+        return this instanceof Arr(List<Json> elements) ? elements : List.of();
     }
 
     default void write(StringBuilder target) {

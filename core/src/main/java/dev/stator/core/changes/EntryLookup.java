@@ -1,0 +1,115 @@
+package dev.stator.core.changes;
+
+import java.util.ArrayList;
+import java.util.function.Consumer;
+import dev.stator.model.Item;
+import java.util.Iterator;
+import dev.stator.model.key.KeyRange;
+import java.util.List;
+import dev.stator.model.codec.MalformedEncodingException;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.IndexMessage.FindEntries;
+
+/**
+ * Reads single entries of a partition of an index, for the scrub of its table. One consistent read
+ * shows that the store has all that is committed. The entries then come from the store, so that
+ * they neither heat the partition nor fill the item cache.
+ */
+public final class EntryLookup {
+    /** Far above the entries of a page of items, unless these have just shrunk. */
+    private static final int BYTES_MAX = 1 << 20;
+
+    private final Partition partition;
+    private final PartitionHost host;
+    private final FindEntries asked;
+    private final Consumer<Optional<EntriesListed>> answer;
+    private final ReplicaDescriptor descriptor;
+    private final Iterator<PlacementKey> keys;
+    private final List<Item> found = new ArrayList<>();
+    private long bytes;
+
+    /**
+     * @param answer is given nothing if the partition does not serve all of the keys here and now
+     */
+    public EntryLookup(
+            Partition partition,
+            PartitionHost host,
+            FindEntries asked,
+            Consumer<Optional<EntriesListed>> answer) {
+        this.partition = partition;
+        this.host = host;
+        this.asked = asked;
+        this.answer = answer;
+        this.descriptor = partition.descriptor();
+        this.keys = asked.keys().iterator();
+    }
+
+    public void begin() {
+        if (asked.keys().isEmpty()
+                || !asked.keys().stream().allMatch(descriptor.range()::contains)) {
+            answer.accept(Optional.empty());
+            return;
+        }
+        PlacementKey first = asked.keys().getFirst();
+        PartitionHost.OwnCaller caller =
+                response -> {
+                    if (response instanceof PartitionResponse.Page) {
+                        readNext();
+                    } else {
+                        answer.accept(Optional.empty());
+                    }
+                };
+        partition.handle(
+                caller,
+                new PartitionRequest.Range(
+                        new KeyRange(first, first.next()),
+                        true,
+                        true,
+                        Optional.empty(),
+                        Optional.empty(),
+                        new PartitionRequest.PageBounds(1, FeedHost.PAGE_BYTES),
+                        false,
+                        List.of(),
+                        Optional.empty()));
+    }
+
+    private void readNext() {
+        if (!partition.serves() || !partition.descriptor().equals(descriptor)) {
+            answer.accept(Optional.empty());
+        } else if (!keys.hasNext() || bytes > BYTES_MAX) {
+            answer.accept(
+                    Optional.of(
+                            new EntriesListed(
+                                    asked.callId(),
+                                    asked.group(),
+                                    asked.source(),
+                                    found,
+                                    keys.hasNext())));
+        } else {
+            byte[] key = StoreKey.of(descriptor.tableId(), keys.next());
+            host.read(key, value -> take(key, value), () -> answer.accept(Optional.empty()));
+        }
+    }
+
+    private void take(byte[] key, byte @Nullable [] value) {
+        if (value != null) {
+            bytes += value.length;
+            try {
+                found.add(StoredItem.parse(value).item());
+            } catch (MalformedEncodingException e) {
+                host.corrupt(key, String.valueOf(e.getMessage())); // The entry counts as missing.
+            }
+        }
+        readNext();
+    }
+}

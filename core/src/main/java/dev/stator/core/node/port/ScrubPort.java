@@ -1,0 +1,29 @@
+package dev.stator.core.node.port;
+
+import java.util.function.Consumer;
+import dev.stator.replication.GroupId;
+import java.util.List;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.store.StoreWrite;
+
+/** What the process provides to the scrub of a shard, under the rules of {@link ShardPort}. */
+public interface ScrubPort {
+    ScrubLimits limits();
+
+    /**
+     * Opens a view that has exactly the batches that the shard has given so far. Its scans also
+     * check the files of the rows that they read, past any cache.
+     */
+    void viewAfterBatches(Consumer<SnapshotView> then);
+
+    /**
+     * Makes rows durable outside the store, before they are healed.
+     *
+     * @param rows as the replica had them at the LSN; a delete stands for a row that it lacked
+     * @param kept is told false if there is no room for them, or the disk fails
+     */
+    void keepEvidence(GroupId group, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept);
+
+    /** Reports the first finding of its kind and replica in a pass that this shard leads. */
+    void found(GroupId group, ScrubFinding finding);
+}

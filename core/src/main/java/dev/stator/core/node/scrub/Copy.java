@@ -1,0 +1,231 @@
+package dev.stator.core.node.scrub;
+
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Address;
+import java.util.ArrayDeque;
+import dev.stator.model.Bytes;
+import java.util.function.Consumer;
+import java.util.Deque;
+import dev.stator.core.node.replica.HostedReplica;
+import java.util.List;
+import java.util.NavigableMap;
+import dev.stator.replication.NodeId;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import dev.stator.core.node.snapshot.Repairs;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubMessage;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreWrite;
+import java.util.TreeMap;
+import dev.stator.core.wire.ScrubMessage.DigestFound;
+import dev.stator.core.wire.ScrubMessage.DigestWanted;
+import dev.stator.core.wire.ScrubMessage.HealEnded;
+import dev.stator.core.wire.ScrubMessage.HealWanted;
+import dev.stator.core.wire.ScrubMessage.NoDigest;
+
+/**
+ * One replica as it was at an entry of the scrub. It holds a view of the store, and answers the
+ * leader's questions from it, one at a time.
+ */
+final class Copy {
+    private final ShardContext shard;
+    private final ScrubPort port;
+    private final Repairs repairs;
+    private final HostedReplica replica;
+    private final ReplicaDescriptor descriptor;
+    private final long lsn;
+
+    /** Null until the store has opened it, and once it is closed. */
+    private @Nullable SnapshotView view;
+
+    private StorePosition position = StorePosition.NONE;
+
+    /** The question that came before the view was open. */
+    private @Nullable Runnable waiting;
+
+    /** Whether a question is being answered. The view stays open meanwhile. */
+    private boolean isBusy = true;
+
+    private boolean isClosed;
+    private long askedNanos;
+
+    /** The outcome of the healing, for a leader that asks again. */
+    private @Nullable HealEnded healing;
+
+    /** The replica must have taken the scrub's entry last. */
+    Copy(ShardContext shard, ScrubPort port, Repairs repairs, HostedReplica replica) {
+        this.shard = shard;
+        this.port = port;
+        this.repairs = repairs;
+        this.replica = replica;
+        this.descriptor = replica.partition().descriptor();
+        this.lsn = replica.partition().committedLsn();
+        this.askedNanos = shard.nowNanos();
+    }
+
+    long lsn() {
+        return lsn;
+    }
+
+    long askedNanos() {
+        return askedNanos;
+    }
+
+    void open() {
+        port.viewAfterBatches(opened -> {
+            view = opened;
+            position = opened.position(replica.id());
+            idle();
+            Runnable question = waiting;
+            waiting = null;
+            if (question != null) {
+                question.run();
+            }
+        });
+    }
+
+    void close() {
+        isClosed = true;
+        if (!isBusy && view != null) {
+            view.close();
+            view = null;
+        }
+    }
+
+    private void idle() {
+        isBusy = false;
+        if (isClosed) {
+            close();
+        }
+    }
+
+    private void answer(Address leader, ScrubMessage answer) {
+        idle();
+        shard.send(leader, new Message.Scrub(answer));
+    }
+
+    void onDigestWanted(Address leader, DigestWanted wanted) {
+        askedNanos = shard.nowNanos();
+        if (isBusy) {
+            waiting = view == null ? () -> onDigestWanted(leader, wanted) : null;
+        } else if (view == null || position.appliedLsn() != lsn) {
+            shard.send(leader, new Message.Scrub(new NoDigest(replica.id(), lsn, false)));
+        } else {
+            isBusy = true;
+            Deque<StoreRange> left = new ArrayDeque<>();
+            for (StoreRange range : StoreKey.allOf(descriptor)) {
+                range.notBelow(wanted.from().unsafeArray()).ifPresent(left::add);
+            }
+            digest(leader, wanted, left, new Digester(wanted));
+        }
+    }
+
+    private void digest(
+            Address leader, DigestWanted wanted, Deque<StoreRange> left, Digester digester) {
+        if (digester.isFull() || left.isEmpty()) {
+            answer(
+                    leader,
+                    new DigestFound(
+                            replica.id(),
+                            lsn,
+                            wanted.ofEachRow(),
+                            digester.finish(position.state())));
+            return;
+        }
+        Objects.requireNonNull(view)
+                .scan(
+                        new ShardPort.StoreScan(left.remove(), true, digester),
+                        () -> digest(leader, wanted, left, digester),
+                        detail -> {
+                            replica.storage().damaged(detail);
+                            answer(leader, new NoDigest(replica.id(), lsn, true));
+                        });
+    }
+
+    void onHealWanted(Address leader, HealWanted wanted) {
+        askedNanos = shard.nowNanos();
+        if (healing != null) {
+            shard.send(leader, new Message.Scrub(healing));
+        } else if (!isBusy) {
+            isBusy = true;
+            heal(
+                    wanted,
+                    isHealed -> {
+                        healing = new HealEnded(replica.id(), lsn, isHealed);
+                        answer(leader, healing);
+                    });
+        }
+    }
+
+    private void heal(HealWanted wanted, Consumer<Boolean> then) {
+        NavigableMap<Bytes, StoreWrite> rows = new TreeMap<>();
+        wanted.keys().forEach(key -> rows.put(key, new StoreWrite.Delete(key.unsafeArray())));
+        if (view == null || position.appliedLsn() != lsn || rows.isEmpty()) {
+            then.accept(false);
+            return;
+        }
+        StoreRange range =
+                new StoreRange(
+                        rows.firstKey().unsafeArray(),
+                        StoreRange.after(rows.lastKey().unsafeArray()));
+        if (!mayHeal(range)) {
+            then.accept(false);
+            return;
+        }
+        view.scan(
+                new ShardPort.StoreScan(
+                        range,
+                        true,
+                        (key, value) -> {
+                            rows.replace(Bytes.wrap(key), new StoreWrite.Put(key, value));
+                            return true;
+                        }),
+                () ->
+                        port.keepEvidence(
+                                replica.id(),
+                                lsn,
+                                List.copyOf(rows.values()),
+                                isKept -> {
+                                    if (isKept && mayHeal(range)) {
+                                        replace(range, wanted.source(), then);
+                                    } else {
+                                        then.accept(false);
+                                    }
+                                }),
+                detail -> {
+                    replica.storage().damaged(detail);
+                    then.accept(false);
+                });
+    }
+
+    /** Returns whether the replica follows, and still owns all keys of the range. */
+    private boolean mayHeal(StoreRange range) {
+        return replica.isUsable()
+                && !replica.leads()
+                && StoreKey.allOf(replica.partition().descriptor()).stream()
+                        .anyMatch(own -> own.contains(range));
+    }
+
+    private void replace(StoreRange range, NodeId source, Consumer<Boolean> then) {
+        repairs.heal(
+                replica,
+                range,
+                source,
+                isReplaced -> {
+                    if (isReplaced) {
+                        // No log has the new rows, so a crash before the flush would bring the
+                        // wrong ones back.
+                        shard.port().flushStore(() -> then.accept(true));
+                    } else {
+                        then.accept(false);
+                    }
+                });
+    }
+}

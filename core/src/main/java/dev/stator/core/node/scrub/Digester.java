@@ -1,0 +1,75 @@
+package dev.stator.core.node.scrub;
+
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import dev.stator.model.Bytes;
+import java.util.List;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.wire.ScrubMessage.Digest;
+import dev.stator.core.wire.ScrubMessage.DigestWanted;
+import dev.stator.core.wire.ScrubMessage.RowDigest;
+
+/** Digests the rows of one range. One thread at a time uses it. */
+final class Digester implements Collector {
+    /** The end of the last range of a replica. */
+    static final Bytes END = Bytes.wrap(new byte[] {(byte) 0xFF});
+
+    /** Bounds the keys and digests in one message. */
+    static final int LISTED_BYTES_MAX = 128 << 10;
+
+    /** A digest is the start of a SHA-256. */
+    private static final int DIGEST_BYTES = 16;
+
+    private final DigestWanted wanted;
+    private final MessageDigest sha = sha256();
+    private final ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
+    private final List<RowDigest> rows = new ArrayList<>();
+    private long bytes;
+    private long listedBytes;
+    private byte[] lastKey = {};
+
+    Digester(DigestWanted wanted) {
+        this.wanted = wanted;
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    @Override
+    public boolean collect(byte[] key, byte[] value) {
+        sha.update(lengths.clear().putInt(key.length).putInt(value.length).array());
+        sha.update(key);
+        sha.update(value);
+        if (wanted.ofEachRow()) {
+            rows.add(new RowDigest(Bytes.wrap(key), takeDigest()));
+            listedBytes += key.length + DIGEST_BYTES;
+        }
+        bytes += key.length + value.length;
+        lastKey = key;
+        return !isFull();
+    }
+
+    boolean isFull() {
+        return bytes > 0 && (bytes >= wanted.bytesMax() || listedBytes >= LISTED_BYTES_MAX);
+    }
+
+    private Bytes takeDigest() {
+        return Bytes.copyOf(sha.digest(), 0, DIGEST_BYTES);
+    }
+
+    /** Returns the result, with the digest of the position's state. */
+    Digest finish(byte[] state) {
+        Bytes ofRows = takeDigest();
+        sha.update(state);
+        Bytes to = isFull() ? Bytes.wrap(StoreRange.after(lastKey)) : END;
+        return new Digest(to, bytes, takeDigest(), ofRows, rows);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.stator.core.node.scrub;
+
+import dev.stator.core.store.StoreBatch;
+import dev.stator.replication.Ballot;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.replication.NodeId;
+import dev.stator.core.wire.ScrubMessage;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.wire.ScrubState;
+import dev.stator.core.node.context.ShardContext;
+
+/**
+ * A pass that this shard leads. Each step logs the state of the pass, and then compares one range.
+ * So the next leader, and the child of a split, go on from the last step.
+ */
+final class LedPass {
+    /**
+     * A pass is given up if its entry is not committed in this many leases; it is resumed later.
+     */
+    private static final int COMMIT_LEASES = 10;
+
+    private enum Phase {
+        BETWEEN_STEPS,
+        LOGGING,
+        LOGGED,
+        COMPARING_REPLICAS,
+        COMPARING_INDEX,
+        OVER
+    }
+
+    private final ShardContext shard;
+    private final HostedReplica replica;
+    private final Ballot ballot;
+    private final Progress progress;
+    private final ReplicaComparison replicas;
+    private final IndexComparison indexes;
+    private Phase phase = Phase.BETWEEN_STEPS;
+    private long commitByNanos;
+    private long loggedLsn;
+
+    /**
+     * @param state must have a running pass
+     */
+    LedPass(ShardContext shard, ScrubPort port, HostedReplica replica, ScrubState state) {
+        this.shard = shard;
+        this.replica = replica;
+        this.ballot = replica.group().leaderBallot();
+        this.progress = new Progress(shard, port, replica.id(), state);
+        this.replicas = new ReplicaComparison(shard, replica, progress, port.limits().rangeBytes());
+        this.indexes = new IndexComparison(shard, replica, progress);
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    /** Returns whether the pass has ended, or its leadership has. */
+    boolean isOver() {
+        return phase == Phase.OVER
+                || !replica.isUsable()
+                || !replica.leads()
+                || !replica.group().leaderBallot().equals(ballot);
+    }
+
+    void beginStep() {
+        if (replica.partition().serves() && replica.partition().knowsRows()) {
+            logStep();
+        } else {
+            progress.pause();
+        }
+    }
+
+    private void logStep() {
+        boolean ends = progress.cursor().key().equals(Digester.END) && !indexes.moveToNextIndex();
+        ScrubState next =
+                ends ? progress.state().end(shard.port().wallClockMillis()) : progress.state();
+        if (replica.partition().proposeScrub(next, lsn -> onCommitted(next, lsn))) {
+            phase = Phase.LOGGING;
+            commitByNanos = shard.nowNanos() + COMMIT_LEASES * shard.timing().leaseNanos();
+        } else {
+            progress.pause();
+        }
+    }
+
+    private void onCommitted(ScrubState logged, long lsn) {
+        if (phase != Phase.LOGGING || logged.running().isEmpty()) {
+            phase = Phase.OVER;
+        } else {
+            phase = Phase.LOGGED;
+            loggedLsn = lsn;
+        }
+    }
+
+    /** Returns whether the step is over. */
+    boolean advance() {
+        if (isOver() || (phase == Phase.LOGGING && shard.nowNanos() - commitByNanos >= 0)) {
+            phase = Phase.OVER;
+        } else if (phase == Phase.LOGGED && progress.cursor().index() == 0) {
+            phase = Phase.COMPARING_REPLICAS;
+            replicas.begin(loggedLsn);
+        } else if (phase == Phase.LOGGED) {
+            phase = Phase.COMPARING_INDEX;
+            indexes.begin();
+        }
+        if ((phase == Phase.COMPARING_REPLICAS && replicas.advance())
+                || (phase == Phase.COMPARING_INDEX && indexes.advance())) {
+            phase = Phase.BETWEEN_STEPS;
+        }
+        return phase == Phase.OVER || phase == Phase.BETWEEN_STEPS;
+    }
+
+    void onTaken(HostedReplica taker, StoreBatch batch) {
+        if (taker.equals(replica)) {
+            indexes.onTaken(batch);
+        }
+    }
+
+    void onAnswer(NodeId member, ScrubMessage answer) {
+        replicas.onAnswer(member, answer);
+    }
+}

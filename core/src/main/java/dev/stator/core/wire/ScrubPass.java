@@ -1,0 +1,130 @@
+package dev.stator.core.wire;
+
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.Bytes;
+import java.util.Collection;
+import java.util.List;
+import dev.stator.replication.NodeId;
+import java.util.stream.Stream;
+
+/**
+ * One pass of the scrub over a partition.
+ *
+ * @param number rises by one with each pass, from 1; a child goes on from its parent's
+ * @param isWanted whether an operator waits for it
+ * @param bytes the size of the rows that it has compared
+ */
+public record ScrubPass(
+        long number,
+        long beganMillis,
+        boolean isWanted,
+        Cursor cursor,
+        long bytes,
+        Coverage coverage) {
+
+    /**
+     * How far a pass has come.
+     *
+     * @param index zero while replicas are compared, and then the id of a global index
+     * @param key a store key; for an index, a byte for the side that is read and a placement key
+     */
+    public record Cursor(long index, Bytes key) {
+        public static final Cursor START = new Cursor(0, Bytes.EMPTY);
+    }
+
+    /**
+     * What a pass has compared so far.
+     *
+     * @param copies the members that took part in every range
+     * @param missed the members that were missing from a range
+     * @param indexes the number of global indexes that were compared with the items
+     * @param missedIndexes the number of global indexes that could not be compared
+     */
+    public record Coverage(
+            List<NodeId> copies, List<NodeId> missed, int indexes, int missedIndexes) {
+        public static final Coverage NONE = new Coverage(List.of(), List.of(), 0, 0);
+
+        /** Bounds each list of members, because a replica's state is small. */
+        private static final int NAMED_MAX = 8;
+
+        public Coverage {
+            copies = List.copyOf(copies);
+            missed = List.copyOf(missed);
+        }
+
+        /** Returns whether nothing was left out. */
+        public boolean isComplete() {
+            return missed.isEmpty() && missedIndexes == 0;
+        }
+
+        /** Returns the coverage after one more range. */
+        public Coverage withRange(Collection<NodeId> compared, Collection<NodeId> notCompared) {
+            List<NodeId> allMissed =
+                    Stream.concat(missed.stream(), notCompared.stream())
+                            .distinct()
+                            .limit(NAMED_MAX)
+                            .toList();
+            List<NodeId> always =
+                    compared.stream()
+                            .filter(node -> copies.isEmpty() || copies.contains(node))
+                            .filter(node -> !allMissed.contains(node))
+                            .limit(NAMED_MAX)
+                            .toList();
+            return new Coverage(always, allMissed, indexes, missedIndexes);
+        }
+
+        /** Returns the coverage after one more index. */
+        public Coverage withIndex(boolean wasCompared) {
+            return new Coverage(
+                    copies,
+                    missed,
+                    indexes + (wasCompared ? 1 : 0),
+                    missedIndexes + (wasCompared ? 0 : 1));
+        }
+    }
+
+    /**
+     * Returns the pass at another cursor, whose key is shortened: the next leader repeats a few
+     * rows.
+     */
+    public ScrubPass at(Cursor reached, long moreBytes) {
+        Cursor kept = new Cursor(reached.index, ScrubState.shortened(reached.key));
+        return new ScrubPass(number, beganMillis, isWanted, kept, bytes + moreBytes, coverage);
+    }
+
+    public ScrubPass covering(Coverage covered) {
+        return new ScrubPass(number, beganMillis, isWanted, cursor, bytes, covered);
+    }
+
+    public ScrubPass wanted() {
+        return new ScrubPass(number, beganMillis, true, cursor, bytes, coverage);
+    }
+
+    static void write(BinaryWriter writer, ScrubPass pass) {
+        writer.writeVarint(pass.number);
+        writer.writeVarint(pass.beganMillis);
+        writer.writeBoolean(pass.isWanted);
+        writer.writeVarint(pass.cursor.index);
+        writer.writeBytes(pass.cursor.key);
+        writer.writeVarint(pass.bytes);
+        Fields.writeList(writer, pass.coverage.copies, Fields::writeNode);
+        Fields.writeList(writer, pass.coverage.missed, Fields::writeNode);
+        writer.writeVarint(pass.coverage.indexes);
+        writer.writeVarint(pass.coverage.missedIndexes);
+    }
+
+    static ScrubPass read(BinaryReader reader) {
+        return new ScrubPass(
+                reader.readVarint(),
+                reader.readVarint(),
+                reader.readBoolean(),
+                new Cursor(reader.readVarint(), reader.readBytes()),
+                reader.readVarint(),
+                new Coverage(
+                        Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
+                        Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
+                        reader.readVarint32(),
+                        reader.readVarint32()));
+    }
+}

@@ -1,0 +1,176 @@
+package dev.stator.core.node;
+
+import java.util.Arrays;
+import dev.stator.core.wire.FeatureLevel;
+import java.util.List;
+import java.util.Optional;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.wire.ScrubPass;
+import dev.stator.core.wire.ScrubState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StoreWrite;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.stator.core.wire.ScrubFinding.Kind;
+
+/** Three real shards scrub one group of some ten ranges. */
+class ScrubTest {
+    private final ModelGroup group = new ModelGroup(1, FeatureLevel.HIGHEST);
+
+    /** Starts all nodes with a scrub, and with empty caches. */
+    private void scrub(long periodMillis, long bytesPerSecond) {
+        group.scrubs = true;
+        group.scrubLimits = new ScrubLimits(periodMillis, bytesPerSecond, 2_000);
+        group.nodes.forEach(node -> group.restart(node, 0));
+        group.runFor(1);
+        group.await("a leader", () -> group.leader().isPresent());
+    }
+
+    private ModelNode leader() {
+        group.await("a leader", () -> group.leader().isPresent());
+        return group.leader().orElseThrow();
+    }
+
+    private List<ModelNode> followers() {
+        ModelNode leader = leader();
+        return group.nodes.stream().filter(node -> node != leader).toList();
+    }
+
+    private static byte[] key(int item) {
+        return ModelGroup.items(item, item).from();
+    }
+
+    private static void spoil(ModelNode node, StoreWrite... writes) {
+        node.store.present.write(List.of(writes));
+        node.store.flush();
+    }
+
+    private ScrubState afterNextPass() {
+        long begun = leader().scrubState().lastPass();
+        group.await(
+                "a pass",
+                () ->
+                        leader().scrubState()
+                                .ended()
+                                .filter(pass -> pass.number() > begun)
+                                .isPresent());
+        return leader().scrubState();
+    }
+
+    @Test
+    void writesRestartsAndLostMessagesRaiseNoAlarm() {
+        scrub(500, 1 << 30);
+        group.hasFaults = true;
+        for (int round = 0; round < 6; round++) {
+            group.writeFor(2_000);
+            group.restart(group.nodes.get(round % 3), 300);
+        }
+        group.heal();
+        ScrubState state = afterNextPass();
+        assertThat(group.findings).isEmpty();
+        assertThat(state.ended().orElseThrow().coverage().copies()).isEqualTo(ModelGroup.NODES);
+        assertThat(state.verifiedMillis()).isPositive();
+    }
+
+    @Test
+    void aFollowerIsHealedOfMissingStaleAndExtraRowsWhileItIsWritten() {
+        scrub(2_000, 1 << 30);
+        ModelNode wrong = followers().getFirst();
+        byte[] extra = StoreKey.prepared(ModelGroup.ID, PlacementKey.FIRST);
+        spoil(
+                wrong,
+                new StoreWrite.Delete(key(3)),
+                new StoreWrite.Put(key(300), new byte[] {1}),
+                new StoreWrite.Put(extra, new byte[] {2}));
+        group.writeFor(4_000);
+        ScrubState state = afterNextPass();
+        group.nodes.forEach(group::check);
+        assertThat(state.findings())
+                .singleElement()
+                .matches(finding ->
+                        finding.kind() == Kind.WRONG
+                                && finding.node().equals(Optional.of(wrong.id))
+                                && finding.rows() == wrong.evidence.size());
+        assertThat(wrong.evidence)
+                .anyMatch(row -> row instanceof StoreWrite.Put && Arrays.equals(row.key(), extra));
+    }
+
+    @Test
+    void aWrongLeaderHandsOverAndForgetsWhatItHasCached() {
+        group.cacheBytes = 1 << 20;
+        scrub(20_000, 1 << 30);
+        ModelNode wrong = leader();
+        spoil(wrong, new StoreWrite.Delete(key(7)));
+        assertThat(group.finds(7)).isFalse();
+        group.await("the healing", () -> wrong.store.present.rows.containsKey(key(7)));
+        assertThat(leader()).isNotSameAs(wrong);
+        for (int turn = 0; leader() != wrong; turn++) {
+            assertThat(turn).isLessThan(20);
+            group.restart(leader(), 1_500);
+            group.runFor(5_000);
+        }
+        assertThat(group.finds(7)).isTrue();
+    }
+
+    @Test
+    void withoutAMajorityOrWithoutEvidenceNothingIsChanged() {
+        scrub(2_000, 1 << 30);
+        ModelNode one = followers().getFirst();
+        ModelNode other = followers().getLast();
+        spoil(one, new StoreWrite.Delete(key(5)), new StoreWrite.Delete(key(200)));
+        spoil(other, new StoreWrite.Put(key(5), new byte[] {1}));
+        one.hasRoomForEvidence = false;
+
+        assertThat(afterNextPass().findings())
+                .extracting(ScrubFinding::kind)
+                .containsExactly(Kind.UNDECIDED, Kind.UNHEALED, Kind.WRONG);
+        assertThat(group.counts).doesNotContainKey("repairs");
+
+        one.hasRoomForEvidence = true;
+        assertThat(group.serves(group.put(5))).isTrue();
+        assertThat(afterNextPass().findings())
+                .extracting(ScrubFinding::kind)
+                .containsExactly(Kind.WRONG);
+        group.nodes.forEach(group::check);
+    }
+
+    @Test
+    void aMemberThatIsDownLeavesThePartitionNotVerified() {
+        scrub(20_000, 1 << 30);
+        ModelNode down = followers().getFirst();
+        down.crash();
+        ScrubState state = afterNextPass();
+        assertThat(state.verifiedMillis()).isZero();
+        assertThat(state.ended().orElseThrow().coverage().missed()).containsExactly(down.id);
+        assertThat(state.findings()).isEmpty();
+    }
+
+    @Test
+    void aPassKeepsToItsRateAndGoesOnAfterARestartOfAllNodes() {
+        scrub(100_000, 16_384);
+        group.await(
+                "some ranges",
+                () ->
+                        leader().scrubState()
+                                .running()
+                                .filter(pass -> pass.bytes() > 5_000)
+                                .isPresent());
+        ScrubPass before = leader().scrubState().running().orElseThrow();
+        assertThat(leader().wallClockMillis() - before.beganMillis()).isGreaterThan(3_000);
+        scrub(100_000, 1 << 30);
+        group.await("the end", () -> leader().scrubState().ended().isPresent());
+        ScrubPass ended = leader().scrubState().ended().orElseThrow();
+        assertThat(ended.beganMillis()).isEqualTo(before.beganMillis());
+        assertThat(ended.bytes()).isEqualTo(afterNextPass().ended().orElseThrow().bytes());
+    }
+
+    @Test
+    void nothingIsLoggedBelowTheFeatureLevel() {
+        group.featureLevel = FeatureLevel.SCRUB - 1;
+        scrub(500, 1 << 30);
+        group.runFor(5_000);
+        assertThat(leader().scrubState()).isEqualTo(ScrubState.NONE);
+    }
+}

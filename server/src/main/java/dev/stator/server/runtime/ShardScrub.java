@@ -1,0 +1,168 @@
+package dev.stator.server.runtime;
+
+import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import dev.stator.replication.GroupId;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Objects;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.node.port.ScrubPort;
+import java.util.Set;
+import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.storage.store.StoreView;
+import dev.stator.core.store.StoreWrite;
+import java.io.UncheckedIOException;
+
+/** Connects the scrub of one shard to the node's store, its evidence and its log. */
+final class ShardScrub implements ScrubPort {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardScrub.class);
+
+    /** Runs a read on a copier, and then one of the completions as an event of the shard. */
+    interface Copier {
+        void copy(Read read, Runnable then, Consumer<String> damaged);
+    }
+
+    private final ShardRunner.Node node;
+    private final NodeScrub scrub;
+
+    /** Runs a completion as an event of the shard. */
+    private final Executor shard;
+
+    private final Copier copier;
+
+    /** The open views, also those on their way to the shard: the store cannot close before them. */
+    private final Set<StoreView> views = new HashSet<>();
+
+    private boolean isClosed;
+
+    ShardScrub(ShardRunner.Node node, NodeScrub scrub, Executor shard, Copier copier) {
+        this.node = node;
+        this.scrub = scrub;
+        this.shard = shard;
+        this.copier = copier;
+    }
+
+    @Override
+    public ScrubLimits limits() {
+        return scrub.ofEachShard();
+    }
+
+    @Override
+    public void viewAfterBatches(Consumer<SnapshotView> then) {
+        node.storeLoop()
+                .view(view -> {
+                    if (adopt(view)) {
+                        shard.execute(() -> then.accept(new CheckingView(view)));
+                    } else {
+                        view.close();
+                    }
+                });
+    }
+
+    private synchronized boolean adopt(StoreView view) {
+        return !isClosed && views.add(view);
+    }
+
+    private synchronized void release(StoreView view) {
+        views.remove(view);
+        view.close();
+    }
+
+    /** Closes all views, and those that open later. No read may be under way. */
+    synchronized void close() {
+        isClosed = true;
+        views.forEach(StoreView::close);
+        views.clear();
+    }
+
+    private final class CheckingView implements SnapshotView {
+        private final StoreView view;
+
+        CheckingView(StoreView view) {
+            this.view = view;
+        }
+
+        @Override
+        public StorePosition position(GroupId group) {
+            try {
+                return Objects.requireNonNullElse(view.position(group.value()), StorePosition.NONE);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void scan(ShardPort.StoreScan scan, Runnable then, Consumer<String> damaged) {
+            copier.copy(() -> scanAndCheck(scan), then, damaged);
+        }
+
+        private void scanAndCheck(ShardPort.StoreScan scan) throws IOException {
+            byte[][] to = {scan.range().to()};
+            view.scan(
+                    scan.range(),
+                    (key, value) -> {
+                        boolean wantsMore = scan.collector().collect(key, value);
+                        if (!wantsMore) {
+                            to[0] = StoreRange.after(key);
+                        }
+                        return wantsMore;
+                    });
+            node.store().checkFiles(new StoreRange(scan.range().from(), to[0]));
+        }
+
+        @Override
+        public void close() {
+            release(view);
+        }
+    }
+
+    @Override
+    public void keepEvidence(
+            GroupId group, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept) {
+        boolean[] isKept = {false};
+        copier.copy(
+                () -> isKept[0] = keep(group, lsn, rows),
+                () -> kept.accept(isKept[0]),
+                _ -> kept.accept(false));
+    }
+
+    private boolean keep(GroupId group, long lsn, List<StoreWrite> rows) {
+        try {
+            if (node.diskIsFull()) {
+                throw new IOException("the disk is full");
+            }
+            String file = scrub.evidence().keep(group, lsn, rows);
+            LOG.warn(
+                    "the replica of {} is about to be healed; its {} differing rows are kept in {}",
+                    group,
+                    rows.size(),
+                    file);
+            return true;
+        } catch (IOException e) {
+            LOG.error(
+                    "the replica of {} is not healed, because its rows cannot be kept as evidence: {}",
+                    group,
+                    e.getMessage());
+            return false;
+        }
+    }
+
+    @Override
+    public void found(GroupId group, ScrubFinding finding) {
+        LOG.error(
+                "the scrub of {} has a finding of kind {}{}, at or after the store key [{}]",
+                group,
+                finding.kind(),
+                finding.node().map(id -> " on node " + scrub.names().apply(id)).orElse(""),
+                HexFormat.of().formatHex(finding.key().unsafeArray()));
+    }
+}

@@ -1,0 +1,185 @@
+package dev.stator.simulator;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.function.BooleanSupplier;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.SimulatedScrub;
+import dev.stator.simulator.engine.Simulation;
+import java.util.SplittableRandom;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreValue;
+import dev.stator.core.store.StoreWrite;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.io.UncheckedIOException;
+import dev.stator.simulator.check.Violations;
+
+/**
+ * The scrub of one history. It runs beside the clients and the faults, and must find nothing but
+ * the damage that stores were given. Once the clients have stopped, one replica gets a row that is
+ * missing, stale or extra behind a valid checksum. The scrub must find it, keep it as evidence and
+ * heal it.
+ */
+final class ScrubbedHistory {
+    /**
+     * Every second seed from this one on is scrubbed. Tests choose lower seeds for their histories.
+     */
+    static final long FIRST_SEED = 1_000_000;
+
+    private static final String NAME = "scrub";
+    private static final long HEALING_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+
+    private final SimulatedCluster cluster;
+    private final Simulation simulation;
+    private final Violations violations;
+    private final BooleanSupplier mayBeDamaged;
+    private final SimulatedScrub scrub = new SimulatedScrub(this::found);
+    private @Nullable WrongRow wrong;
+    private boolean isFound;
+
+    /**
+     * @param right null if the row should not exist
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record WrongRow(
+            GroupId group, SimulatedNode node, byte[] key, byte @Nullable [] right) {}
+
+    /**
+     * @param mayBeDamaged whether the faults of the history damage stores
+     */
+    ScrubbedHistory(SimulatedCluster cluster, Violations violations, BooleanSupplier mayBeDamaged) {
+        this.mayBeDamaged = mayBeDamaged;
+        this.cluster = cluster;
+        this.simulation = cluster.simulation();
+        this.violations = violations;
+        cluster.addScrub(scrub);
+    }
+
+    static boolean isScrubbed(long seed) {
+        return seed >= FIRST_SEED && seed % 2 == 0;
+    }
+
+    private void found(GroupId group, ScrubFinding finding) {
+        Optional<SimulatedNode> node = finding.node().map(cluster::node);
+        if (finding.kind() == ScrubFinding.Kind.UNREADABLE && mayBeDamaged.getAsBoolean()) {
+            simulation.happened(RareEvent.SCRUB_MET_DAMAGE);
+        } else if (wrong != null
+                && finding.kind() == ScrubFinding.Kind.WRONG
+                && group.equals(wrong.group())
+                && node.equals(Optional.of(wrong.node()))) {
+            isFound = true;
+        } else {
+            violations.add(NAME, "a false alarm in group %s: %s".formatted(group, finding));
+        }
+    }
+
+    /** Makes one row wrong, waits until it is healed, and then lets the scrub rest. */
+    void healWrongRow(List<ReplicaDescriptor> groups) {
+        SplittableRandom random = simulation.split();
+        List<ReplicaDescriptor> whole = groups.stream().filter(this::hasThreeCopies).toList();
+        if (!whole.isEmpty()) {
+            ReplicaDescriptor group = whole.get(random.nextInt(whole.size()));
+            List<SimulatedNode> followers =
+                    nodesOf(group)
+                            .filter(node -> !node.replica(group.group()).orElseThrow().leads())
+                            .toList();
+            spoil(group, followers.get(random.nextInt(followers.size())), random);
+        }
+        WrongRow row = wrong;
+        if (row != null) {
+            simulation.runUntil(() -> isHealed(row), HEALING_NANOS_MAX);
+            if (!simulation.stopped() && !isHealed(row)) {
+                violations.add(
+                        NAME,
+                        "the wrong row of group %s on %s is not healed"
+                                .formatted(row.group(), row.node().name()));
+            }
+            simulation.happened(RareEvent.SCRUB_HEALED);
+        }
+        scrub.rest(true);
+    }
+
+    private Stream<SimulatedNode> nodesOf(ReplicaDescriptor group) {
+        return group.members().stream().map(member -> cluster.node(member.node()));
+    }
+
+    private boolean hasThreeCopies(ReplicaDescriptor group) {
+        return cluster.setup().usual().snapshotLevel() >= FeatureLevel.SCRUB
+                && !group.group().equals(GroupId.SYSTEM)
+                && group.members().size() == 3
+                && nodesOf(group)
+                        .allMatch(node ->
+                                !node.lost()
+                                        && node.replica(group.group())
+                                                .filter(replica ->
+                                                        replica.whole() && !replica.damaged())
+                                                .isPresent());
+    }
+
+    private void spoil(ReplicaDescriptor group, SimulatedNode node, SplittableRandom random) {
+        List<StoreWrite.Put> rows = new ArrayList<>();
+        try {
+            for (StoreRange range : StoreKey.sharedOf(group)) {
+                node.store().scan(range, (key, value) -> rows.add(new StoreWrite.Put(key, value)));
+            }
+        } catch (IOException damage) {
+            return; // The scrub has yet to meet it.
+        }
+        if (rows.size() < 2) {
+            return;
+        }
+        int at = random.nextInt(rows.size() - 1);
+        StoreWrite.Put row = rows.get(at);
+        StoreValue other = rows.get(at + 1).value();
+        StoreWrite write =
+                switch (random.nextInt(3)) {
+                    case 0 -> new StoreWrite.Delete(row.key());
+                    case 1 -> new StoreWrite.Put(row.key(), other);
+                    default -> new StoreWrite.Put(StoreRange.after(row.key()), other);
+                };
+        byte[] right = valueOf(node, write.key());
+        StorePosition position = node.position(group.group()).orElseThrow();
+        node.store()
+                .write(
+                        List.of(
+                                new StoreBatch(
+                                        group.group().value(),
+                                        position.appliedLsn(),
+                                        position.state(),
+                                        List.of(write),
+                                        List.of())));
+        if (!Arrays.equals(right, valueOf(node, write.key()))) {
+            simulation.note(
+                    "a row of group %s on %s becomes wrong".formatted(group.group(), node.name()));
+            wrong = new WrongRow(group.group(), node, write.key(), right);
+        }
+    }
+
+    private boolean isHealed(WrongRow row) {
+        return isFound
+                && scrub.hasEvidenceOf(row.key())
+                && Arrays.equals(valueOf(row.node(), row.key()), row.right());
+    }
+
+    private static byte @Nullable [] valueOf(SimulatedNode node, byte[] key) {
+        try {
+            return node.store().get(key);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

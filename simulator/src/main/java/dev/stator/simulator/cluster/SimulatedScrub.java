@@ -1,0 +1,89 @@
+package dev.stator.simulator.cluster;
+
+import java.util.function.BooleanSupplier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import dev.stator.replication.GroupId;
+import java.util.List;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.store.StoreWrite;
+import java.util.function.Supplier;
+
+/**
+ * What the scrubs of a simulated cluster share: whether passes begin, and what they have reported.
+ */
+public final class SimulatedScrub {
+    /** A partition has several ranges, and a history several passes. */
+    private static final ScrubLimits OFTEN = new ScrubLimits(3_000, 64L << 20, 2_000);
+
+    private static final ScrubLimits NEVER =
+            new ScrubLimits(Long.MAX_VALUE / 4, OFTEN.bytesPerSecond(), OFTEN.rangeBytes());
+
+    private final List<byte[]> evidence = new ArrayList<>();
+    private final Listener listener;
+    private boolean rests;
+
+    /** Is told of the findings of all leaders. */
+    public interface Listener {
+        void found(GroupId group, ScrubFinding finding);
+    }
+
+    public SimulatedScrub(Listener listener) {
+        this.listener = listener;
+    }
+
+    /** While the scrub rests, passes end and none begins. */
+    public void rest(boolean isResting) {
+        rests = isResting;
+    }
+
+    /** Returns whether a replica has kept its row of this key as evidence. */
+    public boolean hasEvidenceOf(byte[] key) {
+        return evidence.stream().anyMatch(kept -> Arrays.equals(kept, key));
+    }
+
+    /**
+     * @param afterBatches runs something when the store has the batches given so far
+     * @param view opens a view of the store as it is now
+     * @param event runs a completion later, as an event of the shard
+     */
+    ScrubPort portOf(
+            Consumer<Runnable> afterBatches,
+            Supplier<SnapshotView> view,
+            Consumer<Runnable> event,
+            BooleanSupplier diskIsFull) {
+        return new ScrubPort() {
+            @Override
+            public ScrubLimits limits() {
+                return rests ? NEVER : OFTEN;
+            }
+
+            @Override
+            public void viewAfterBatches(Consumer<SnapshotView> then) {
+                afterBatches.accept(() -> {
+                    SnapshotView opened = view.get();
+                    event.accept(() -> then.accept(opened));
+                });
+            }
+
+            @Override
+            public void keepEvidence(
+                    GroupId group, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept) {
+                boolean hasRoom = !diskIsFull.getAsBoolean();
+                if (hasRoom) {
+                    rows.forEach(row -> evidence.add(row.key()));
+                }
+                event.accept(() -> kept.accept(hasRoom));
+            }
+
+            @Override
+            public void found(GroupId group, ScrubFinding finding) {
+                listener.found(group, finding);
+            }
+        };
+    }
+}

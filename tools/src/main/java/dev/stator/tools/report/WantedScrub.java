@@ -1,0 +1,151 @@
+package dev.stator.tools.report;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import dev.stator.tools.json.Json;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Follows the passes that an operator has asked for. Only a pass counts that began after its group
+ * was first listed.
+ */
+public final class WantedScrub {
+    /** The number of each group's last pass when it was first listed. */
+    private final Map<String, Long> before = new HashMap<>();
+
+    /** The nodes that have answered a request to check their files. */
+    private final Set<String> checking = new HashSet<>();
+
+    private ScrubTable last = new ScrubTable();
+    private boolean asksForFiles;
+
+    /** The outcome, the worst last. */
+    public enum Outcome {
+        EQUAL,
+        NOT_VERIFIED,
+        FINDINGS
+    }
+
+    /**
+     * @param checksFiles whether the nodes are to check their own files too
+     */
+    public WantedScrub(boolean checksFiles) {
+        this.asksForFiles = checksFiles;
+    }
+
+    /** Returns the groups that still lack their pass, with the number that it must exceed. */
+    public SequencedMap<String, Long> awaited() {
+        SequencedMap<String, Long> awaited = new LinkedHashMap<>();
+        last.groups().stream()
+                .filter(group -> before.containsKey(group.id()) && !hasEnded(group))
+                .forEach(group -> awaited.put(group.id(), before.get(group.id())));
+        return awaited;
+    }
+
+    public boolean asksForFiles() {
+        return asksForFiles;
+    }
+
+    /**
+     * Takes the listing that has answered the present wishes, and returns whether anything has
+     * moved.
+     */
+    public boolean take(ScrubTable listing) {
+        List<Long> progressBefore = progress();
+        last = listing;
+        listing.groups().stream()
+                .filter(ScrubbedGroup::answers)
+                .forEach(group -> before.putIfAbsent(group.id(), group.begunPass()));
+        List<Json> answering =
+                listing.nodes().stream()
+                        .filter(node -> ScrubbedGroup.isTrue(node, "Answers"))
+                        .toList();
+        if (asksForFiles) {
+            answering.forEach(node -> checking.add(node.member("Node").text()));
+        }
+        // A node may have missed the request, or have restarted since.
+        asksForFiles =
+                answering.stream()
+                        .anyMatch(node ->
+                                !checking.contains(node.member("Node").text())
+                                        || (!isChecking(node)
+                                                && node.member("Checked").text().isEmpty()));
+        return !progress().equals(progressBefore)
+                || answering.stream().anyMatch(WantedScrub::isChecking);
+    }
+
+    private static boolean isChecking(Json node) {
+        return ScrubbedGroup.isTrue(node, "Checking");
+    }
+
+    private List<Long> progress() {
+        return last.groups().stream()
+                .filter(group -> !hasEnded(group))
+                .flatMap(group -> Stream.of(group.begunPass(), group.runningBytes()))
+                .toList();
+    }
+
+    private boolean hasEnded(ScrubbedGroup group) {
+        return group.endedPass() > before.getOrDefault(group.id(), Long.MAX_VALUE);
+    }
+
+    public boolean isDone() {
+        return !asksForFiles
+                && last.groups().stream().allMatch(this::hasEnded)
+                && last.nodes().stream().noneMatch(WantedScrub::isChecking);
+    }
+
+    private long withFindings() {
+        return last.groups().stream()
+                .filter(group ->
+                        group.hasOpenFinding()
+                                || group.hasFindingAfter(
+                                        before.getOrDefault(group.id(), Long.MAX_VALUE)))
+                .count();
+    }
+
+    private long damagedFiles() {
+        return last.nodes().stream()
+                .mapToLong(node -> node.member("DamagedFiles").list().size())
+                .sum();
+    }
+
+    private long notVerified() {
+        return last.groups().stream()
+                .filter(group -> !hasEnded(group) || !group.isComplete())
+                .count();
+    }
+
+    public Outcome outcome() {
+        if (withFindings() + damagedFiles() > 0) {
+            return Outcome.FINDINGS;
+        }
+        return notVerified() == 0 && isDone() ? Outcome.EQUAL : Outcome.NOT_VERIFIED;
+    }
+
+    public String forPeople() {
+        String all = Problem.counted(last.groups().size(), "partition");
+        String verdict =
+                switch (outcome()) {
+                    case EQUAL -> "equal: all copies of " + all;
+                    case NOT_VERIFIED -> "not verified: %d of %s".formatted(notVerified(), all);
+                    case FINDINGS ->
+                            "findings: in %d of %s, %s; %d not verified"
+                                    .formatted(
+                                            withFindings(),
+                                            all,
+                                            Problem.counted(damagedFiles(), "damaged file"),
+                                            notVerified());
+                };
+        return last.forPeople() + System.lineSeparator() + verdict;
+    }
+
+    public String asJson() {
+        return last.asJson(List.of(new Json.Member("Status", new Json.Text(outcome().name()))));
+    }
+}
