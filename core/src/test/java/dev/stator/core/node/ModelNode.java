@@ -211,6 +211,7 @@ final class ModelNode implements ShardPort {
 
     @Override
     public void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged) {
+        group.count("scans");
         soon(() -> scan(store.present, scan, then, damaged));
     }
 

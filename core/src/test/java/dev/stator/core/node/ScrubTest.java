@@ -167,6 +167,16 @@ class ScrubTest {
     }
 
     @Test
+    void theCensusDoesNotCountAnIdleGroupAgain() {
+        scrub(500, 1 << 30);
+        group.runFor(3_000);
+        assertThat(group.counts.remove("scans")).isPositive();
+        afterNextPass();
+        afterNextPass();
+        assertThat(group.counts).doesNotContainKey("scans");
+    }
+
+    @Test
     void nothingIsLoggedBelowTheFeatureLevel() {
         group.featureLevel = FeatureLevel.SCRUB - 1;
         scrub(500, 1 << 30);

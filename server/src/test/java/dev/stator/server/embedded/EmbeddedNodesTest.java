@@ -1,5 +1,6 @@
 package dev.stator.server.embedded;
 
+import dev.stator.core.node.port.ScrubLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.FeatureLevel;
@@ -27,7 +28,8 @@ class EmbeddedNodesTest {
                         new IndexProgress(),
                         LoopThread.forNodesOfOneProcess(2),
                         2,
-                        MemoryBudget.ofProcess(3));
+                        MemoryBudget.ofProcess(3),
+                        ScrubLimits.DEFAULT);
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

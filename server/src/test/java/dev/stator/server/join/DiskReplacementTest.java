@@ -1,5 +1,6 @@
 package dev.stator.server.join;
 
+import dev.stator.core.node.port.ScrubLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,7 +156,8 @@ class DiskReplacementTest {
                         Optional.empty(),
                         Optional.empty(),
                         EmptyDirectory.JOINS_OR_IS_REFILLED,
-                        false);
+                        false,
+                        ScrubLimits.DEFAULT);
         return run(config, empty);
     }
 

@@ -1,0 +1,42 @@
+package dev.stator.core.partition;
+
+import dev.stator.replication.Ballot;
+import dev.stator.core.format.Command;
+import dev.stator.replication.GroupId;
+import dev.stator.model.key.KeyRange;
+import java.util.List;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.Optional;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.wire.ScrubState;
+import dev.stator.core.format.SplitHistory;
+import org.junit.jupiter.api.Test;
+import java.util.TreeMap;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class SplitRowsTest {
+    @Test
+    void theChildOfASplitInheritsTheScrubOfItsParent() {
+        ScrubState scrub = ScrubState.NONE.begin(5, false).end(6).begin(7, true);
+        PartitionState parent =
+                new PartitionState(
+                        Ballot.NONE,
+                        0,
+                        PartitionState.Records.NONE,
+                        Optional.empty(),
+                        SplitHistory.NONE,
+                        scrub);
+        Command.SplitOff split =
+                new Command.SplitOff(
+                        new GroupId(9),
+                        KeyRange.segment(1, 2),
+                        List.of(new Member(new NodeId(1, 1), Member.Role.STORAGE)),
+                        Optional.empty(),
+                        new TreeMap<>(),
+                        List.of());
+
+        assertThat(PartitionState.decode(SplitRows.firstBatch(split, 3, parent).state()).scrub())
+                .isEqualTo(scrub);
+    }
+}

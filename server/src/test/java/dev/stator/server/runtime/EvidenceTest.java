@@ -1,0 +1,37 @@
+package dev.stator.server.runtime;
+
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.FileDisk;
+import java.nio.file.Files;
+import dev.stator.replication.GroupId;
+import java.io.IOException;
+import java.util.List;
+import java.nio.file.Path;
+import dev.stator.core.store.StoreWrite;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class EvidenceTest {
+    @Test
+    void aFullDirectoryRefusesMoreAndKeepsWhatItHas(@TempDir Path directory) throws IOException {
+        List<StoreWrite> rows =
+                List.of(
+                        new StoreWrite.Put(new byte[] {0, 1}, new byte[] {2}),
+                        new StoreWrite.Delete(new byte[] {3}));
+        try (Disk disk = FileDisk.open(directory)) {
+            Evidence evidence = new Evidence(disk, 60);
+            String file = evidence.keep(new GroupId(4), 5, rows);
+
+            assertThatThrownBy(() -> evidence.keep(new GroupId(4), 6, rows))
+                    .hasMessageContaining("move its files away");
+            assertThat(Files.readAllLines(directory.resolve(file)))
+                    .containsExactly("{\"Key\":\"0001\",\"Value\":\"Ag==\"}", "{\"Key\":\"03\"}");
+
+            Files.delete(directory.resolve(file));
+            assertThat(evidence.keep(new GroupId(4), 6, rows))
+                    .isEqualTo("evidence/group-4-lsn-6.jsonl");
+        }
+    }
+}
