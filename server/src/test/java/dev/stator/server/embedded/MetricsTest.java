@@ -59,6 +59,8 @@ class MetricsTest {
                     .containsPattern("stator_store_gets_total\\{node=\"node-.\"} [1-9]")
                     .containsPattern("stator_store_get_cache_hits_total\\{node=\"node-.\"} [1-9]")
                     .containsPattern("stator_memory_budget_bytes [1-9]")
+                    .containsPattern("stator_scrub_age_seconds\\{node=\"node-a\"} \\d")
+                    .contains("stator_scrub_findings{kind=\"wrong\",node=\"node-b\"} 0.0")
                     .contains("stator_store_get_read_bytes_total{node=\"node-a\"} 0.0")
                     .contains("stator_store_stall_seconds_total{node=\"node-b\"} 0.0")
                     .contains("stator_store_pending_compaction_bytes{node=\"node-c\"} 0.0");

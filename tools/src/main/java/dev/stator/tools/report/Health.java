@@ -40,6 +40,9 @@ public final class Health {
 
     private long findings;
 
+    /** Whether the cluster has a scrub. */
+    private boolean isScrubbed;
+
     private record Cause(Kind kind, String node) {}
 
     private enum Status {
@@ -124,6 +127,7 @@ public final class Health {
     }
 
     public void add(ScrubTable scrubs) {
+        isScrubbed = scrubs.isOn();
         for (ScrubbedGroup group : scrubs.groups()) {
             findings += group.findings().size();
             if (group.wasVerified()) {
@@ -225,7 +229,9 @@ public final class Health {
             out.writeNumberProperty("Partitions", partitions);
             oldestSeconds.ifPresent(
                     seconds -> out.writeNumberProperty("OldestVerificationSeconds", seconds));
-            out.writeNumberProperty("ScrubFindings", findings);
+            if (isScrubbed) {
+                out.writeNumberProperty("ScrubFindings", findings);
+            }
             out.writeArrayPropertyStart("Problems");
             problems.values().forEach(problem -> problem.write(out));
             out.writeEndArray();

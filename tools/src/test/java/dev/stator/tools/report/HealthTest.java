@@ -136,4 +136,24 @@ class HealthTest {
                 .containsPattern(
                         "2 +songs +\\(none\\) +a, b \\(damaged\\), c \\(absent, away\\), d \\(log\\)$");
     }
+
+    @Test
+    void anOverduePartitionIsAProblemAndANewOneIsNot() {
+        ScrubTable scrubs = new ScrubTable();
+        scrubs.add(
+                """
+                {"On":true,"Groups":[
+                {"Group":"3","Table":"old","Answers":true,"Verified":"2027-01-01T00:00:00Z",
+                 "AgeSeconds":200000,"Overdue":true},
+                {"Group":"4","Table":"new","Answers":true,"AgeSeconds":5,"Overdue":false}]}\
+                """);
+        Health health = Health.of(NodePage.of("{}"));
+        health.add(scrubs);
+
+        assertThat(health.forPeople())
+                .contains(
+                        "not verified by the scrub for two periods: 1 partition (table old; group 3)");
+        assertThat(health.asJson())
+                .contains("\"OldestVerificationSeconds\":200000,\"ScrubFindings\":0");
+    }
 }
