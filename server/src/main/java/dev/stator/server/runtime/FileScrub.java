@@ -30,6 +30,7 @@ public final class FileScrub implements AutoCloseable {
     private static final int GENTLE_PART = 8;
 
     private static final long STOP_MILLIS_MAX = 2_000;
+    private static final String STORE = "store";
 
     /**
      * What is checked.
@@ -75,7 +76,12 @@ public final class FileScrub implements AutoCloseable {
     }
 
     public synchronized FileReport report() {
-        return new FileReport(last.checkedMillis(), isWanted || isChecking, last.damaged());
+        // A salvage has replaced the damaged files of the store once it is over.
+        List<String> damaged =
+                last.damaged().stream()
+                        .filter(file -> !file.equals(STORE) || subject.store().isBeingSalvaged())
+                        .toList();
+        return new FileReport(last.checkedMillis(), isWanted || isChecking, damaged);
     }
 
     private void run() {
@@ -123,7 +129,7 @@ public final class FileScrub implements AutoCloseable {
                         subject.changes()
                                 .check(this::pay)
                                 .forEach(file -> damaged.add("changes/" + file)));
-        check("store", damaged, subject.store()::checkFilesOfPositions);
+        check(STORE, damaged, subject.store()::checkFilesOfPositions);
         return damaged;
     }
 
