@@ -137,6 +137,20 @@ class ScrubTest {
     }
 
     @Test
+    void twoEqualCopiesThatCannotBeDecodedDoNotReplaceTheSoundOne() {
+        scrub(2_000, 1 << 30);
+        ModelNode sound = followers().getFirst();
+        group.nodes.stream()
+                .filter(node -> node != sound)
+                .forEach(node -> spoil(node, new StoreWrite.Put(key(5), new byte[] {1})));
+
+        assertThat(afterNextPass().findings())
+                .extracting(ScrubFinding::kind)
+                .contains(Kind.UNHEALED);
+        group.check(sound);
+    }
+
+    @Test
     void aMemberThatIsDownLeavesThePartitionNotVerified() {
         scrub(20_000, 1 << 30);
         ModelNode down = followers().getFirst();

@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.storage.store.CorruptStoreException;
 import java.util.ArrayList;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.DamagedFileException;
@@ -129,8 +130,17 @@ public final class FileScrub implements AutoCloseable {
                         subject.changes()
                                 .check(this::pay)
                                 .forEach(file -> damaged.add("changes/" + file)));
-        check(STORE, damaged, subject.store()::checkFilesOfPositions);
+        check(STORE + " (cannot be read)", damaged, () -> checkPositions(damaged));
         return damaged;
+    }
+
+    private void checkPositions(List<String> damaged) throws IOException {
+        try {
+            subject.store().checkFilesOfPositions();
+        } catch (CorruptStoreException e) {
+            LOG.error("{}: the scrub cannot read {}: {}", name, STORE, e.getMessage());
+            damaged.add(STORE);
+        }
     }
 
     private void check(String file, List<String> damaged, Read check) {

@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.storage.store.CorruptStoreException;
 import java.util.function.Consumer;
 import java.util.concurrent.Executor;
 import dev.stator.replication.GroupId;
@@ -102,7 +103,19 @@ final class ShardScrub implements ScrubPort {
 
         @Override
         public void scan(ShardPort.StoreScan scan, Runnable then, Consumer<String> damaged) {
-            copier.copy(() -> scanAndCheck(scan), then, damaged);
+            copier.copy(
+                    () -> {
+                        try {
+                            scanAndCheck(scan);
+                        } catch (CorruptStoreException e) {
+                            throw e;
+                        } catch (IOException e) {
+                            // A bad sector that no client reads is a finding, and stops no node.
+                            throw new CorruptStoreException(String.valueOf(e.getMessage()), e);
+                        }
+                    },
+                    then,
+                    damaged);
         }
 
         private void scanAndCheck(ShardPort.StoreScan scan) throws IOException {

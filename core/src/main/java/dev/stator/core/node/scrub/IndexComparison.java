@@ -84,8 +84,9 @@ final class IndexComparison {
         Optional<KeyRange> rest =
                 ahead.intersect(
                         isAmongItems() ? replica.partition().descriptor().range() : listed());
-        if (replica.partition().tableCatalog().isEmpty()
-                || !propagator.auditable().contains(index)) {
+        if (replica.partition().tableCatalog().isEmpty()) {
+            retry(); // A new catalog may not be applied yet.
+        } else if (!propagator.auditable().contains(index)) {
             leaveIndex(); // It was deleted.
         } else if (rest.isEmpty()) {
             moveOn(Optional.empty());

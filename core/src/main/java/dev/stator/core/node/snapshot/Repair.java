@@ -2,6 +2,7 @@ package dev.stator.core.node.snapshot;
 
 import java.util.function.Consumer;
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.partition.Partition;
@@ -14,6 +15,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotMessage.RowsFound;
 import dev.stator.core.wire.SnapshotMessage.RowsWanted;
+import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -230,12 +232,28 @@ final class Repair {
         }
 
         void onRowsFound(RowsFound found) {
-            if (found.snapshotId() == id
-                    && found.lsn() >= beganLsn
-                    && left.element().contains(found.range())
-                    && found.rows().stream().allMatch(row -> found.range().contains(row.key()))) {
+            if (found.snapshotId() != id
+                    || found.lsn() < beganLsn
+                    || !left.element().contains(found.range())
+                    || !found.rows().stream().allMatch(row -> found.range().contains(row.key()))) {
+                return;
+            }
+            if (healed != null && found.rows().stream().anyMatch(Round::isUndecodable)) {
+                end(); // This replica's row may be the only readable one, however many disagree.
+            } else {
                 answer = found;
                 advance();
+            }
+        }
+
+        private static boolean isUndecodable(StoreWrite row) {
+            try {
+                if (row instanceof StoreWrite.Put(var key, var value) && StoreKey.isItem(key)) {
+                    var _ = StoredItem.parse(value);
+                }
+                return false;
+            } catch (MalformedEncodingException e) {
+                return true;
             }
         }
 
