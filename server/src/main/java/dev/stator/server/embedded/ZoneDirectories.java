@@ -15,6 +15,7 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
 import dev.stator.storage.disk.FileDisk;
 import dev.stator.storage.identity.NodeIdentity;
+import dev.stator.storage.identity.PeerRuns;
 import dev.stator.storage.identity.Replacement;
 import dev.stator.storage.identity.RunHistory;
 import java.io.IOException;
@@ -44,6 +45,9 @@ final class ZoneDirectories {
     private final DataLocation data;
     private final Map<String, NodeFiles> files = new LinkedHashMap<>();
     private final Map<String, String> lost = new LinkedHashMap<>();
+
+    /** What damaged zones know of the others' runs. It still reveals an older copy. */
+    private final Map<String, PeerRuns> damagedWitnesses = new LinkedHashMap<>();
 
     /** The zones whose directories were deleted or emptied. */
     private final Set<String> vacant = new LinkedHashSet<>();
@@ -111,12 +115,12 @@ final class ZoneDirectories {
                         List.copyOf(files.keySet()),
                         zone -> Objects.requireNonNull(files.get(zone)).beginRun());
         for (Map.Entry<String, Outcome<NodeFiles>> zone : outcomes.entrySet()) {
-            switch (zone.getValue()) {
-                case Outcome.Opened<NodeFiles>(var own) ->
-                        writeGenesis(zone.getKey(), own, genesis);
-                case Outcome.Failed<NodeFiles>(var cause) ->
-                        throw StartFailures.ofDirectory(directory(zone.getKey()), cause);
+            if (zone.getValue() instanceof Outcome.Failed<NodeFiles>(var cause)) {
+                throw StartFailures.ofDirectory(directory(zone.getKey()), cause);
             }
+        }
+        for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
+            writeGenesis(zone.getKey(), zone.getValue(), genesis);
         }
         haveRunsBegun = true;
     }
@@ -232,9 +236,23 @@ final class ZoneDirectories {
             if (!formed || !StartFailures.isDamage(failure.getValue())) {
                 throw StartFailures.ofDirectory(directory(failure.getKey()), failure.getValue());
             }
+            keepAsWitness(failure.getKey());
             lose(failure.getKey(), String.valueOf(failure.getValue().getMessage()));
         }
         failures.clear();
+    }
+
+    private void keepAsWitness(String zone) {
+        try {
+            FileDisk disk = FileDisk.open(directory(zone));
+            try {
+                damagedWitnesses.put(zone, PeerRuns.open(disk));
+            } finally {
+                disk.closeWithoutTrace();
+            }
+        } catch (IOException e) {
+            LOG.warn("zone {} cannot tell the runs of the others: {}", zone, e.getMessage());
+        }
     }
 
     private boolean has(String zone, String file) {
@@ -385,12 +403,13 @@ final class ZoneDirectories {
      * reveal.
      */
     private void loseOlderCopies() throws StartException {
+        Map<String, PeerRuns> witnesses = new LinkedHashMap<>(damagedWitnesses);
+        files.forEach((zone, own) -> witnesses.put(zone, own.peerRuns()));
         for (String zone : List.copyOf(files.keySet())) {
             NodeFiles own = Objects.requireNonNull(files.get(zone));
             Optional<String> witness =
-                    files.entrySet().stream()
-                            .filter(other ->
-                                    other.getValue().peerRuns().isOlderCopy(idOf(own), own.runs()))
+                    witnesses.entrySet().stream()
+                            .filter(other -> other.getValue().isOlderCopy(idOf(own), own.runs()))
                             .map(Map.Entry::getKey)
                             .findFirst();
             if (witness.isPresent()) {

@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
 
 /**
  * A start returns only when a quorum of the system group serves, so a successful start proves it.
@@ -111,13 +113,43 @@ class LostZoneTest {
 
     @Test
     void twoDamagedLogsRefuseTheStartBeforeAnyZoneIsOpened() throws Exception {
-        for (String zone : List.of("zone-b", "zone-c")) {
-            Path segment = directory.resolve(zone).resolve("wal/000000000001.wal");
-            byte[] content = Files.readAllBytes(segment);
-            content[FileHeader.BYTES + 1] ^= 1;
-            Files.write(segment, content);
-        }
+        damageLog("zone-b");
+        damageLog("zone-c");
         assertThat(refusal(directory, 0)).asString().contains("the write-ahead log is corrupt");
+    }
+
+    private void damageLog(String zone) throws IOException {
+        Path segment = directory.resolve(zone).resolve("wal/000000000001.wal");
+        byte[] content = Files.readAllBytes(segment);
+        content[FileHeader.BYTES + 1] ^= 1;
+        Files.write(segment, content);
+    }
+
+    @Test
+    void aZoneWithADamagedLogStillRevealsOlderCopies() throws Exception {
+        Map<Path, byte[]> older = new HashMap<>();
+        for (String file : List.of("a/incarnation", "a/peers", "b/incarnation", "b/peers")) {
+            Path path = directory.resolve("zone-" + file);
+            older.put(path, Files.readAllBytes(path));
+        }
+        start().close();
+        for (Map.Entry<Path, byte[]> file : older.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
+        damageLog("zone-c");
+
+        assertThatThrownBy(() -> start().close()).hasMessageContaining("an older copy");
+    }
+
+    @Test
+    void aStoreWhoseCreationWasInterruptedRefusesNoStart() throws Exception {
+        Path store = directory.resolve("zone-c").resolve("store");
+        delete(store);
+        RocksDB.open(store.toString()).close(); // It lacks the column family of the positions.
+
+        try (RunningServer server = start()) {
+            assertThat(server.warnings()).isEmpty();
+        }
     }
 
     private void assertServesWithout(String zone) throws Exception {

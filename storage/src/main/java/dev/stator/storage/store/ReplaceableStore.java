@@ -132,7 +132,7 @@ public final class ReplaceableStore implements PartitionStore {
     private void exchange() throws IOException {
         use.writeLock().lock();
         try {
-            directories.completeSalvage();
+            completeSalvage();
             Path aside = directories.nextAsideOfSalvage();
             RocksPartitionStore salvaged = reopened();
             synchronized (this) {
@@ -143,6 +143,19 @@ public final class ReplaceableStore implements PartitionStore {
             opener.logSalvaged(salvaged, aside);
         } finally {
             use.writeLock().unlock();
+        }
+    }
+
+    /** Once the copy has its name, every start takes it. So the old store must not go on. */
+    private void completeSalvage() throws IOException {
+        boolean wasCopyInUse = !directories.present().equals(directories.store());
+        try {
+            directories.completeSalvage();
+        } catch (IOException e) {
+            if (wasCopyInUse || directories.present().equals(directories.store())) {
+                throw e;
+            }
+            LOG.warn("the exchange goes on with the complete copy: {}", e.getMessage());
         }
     }
 

@@ -27,12 +27,16 @@ final class RocksFailures {
         return status != null && status.getSubCode() == Status.SubCode.NoSpace;
     }
 
-    /** A file that is missing has no code of its own. */
+    /**
+     * A missing file has no code of its own. Nor has a missing column family, which an interrupted
+     * creation leaves.
+     */
     static boolean isDamage(RocksDBException cause) {
         Status status = cause.getStatus();
         String message = String.valueOf(cause.getMessage());
         return (status != null && status.getCode() == Status.Code.Corruption)
                 || message.contains("No such file or directory")
+                || message.contains("Column family not found")
                 || message.contains("does not exist (create_if_missing is false)");
     }
 }
