@@ -1,32 +1,32 @@
 package dev.stator.simulator;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.function.BooleanSupplier;
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.replication.GroupId;
-import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.stator.simulator.engine.RareEvent;
-import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.ScrubFinding;
-import dev.stator.simulator.cluster.SimulatedCluster;
-import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.SimulatedScrub;
-import dev.stator.simulator.engine.Simulation;
-import java.util.SplittableRandom;
-import dev.stator.core.store.StoreBatch;
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import java.io.UncheckedIOException;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.SimulatedScrub;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scrub of one history. It runs beside the clients and the faults, and must find nothing but

@@ -1,24 +1,24 @@
 package dev.stator.core.changes;
 
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import dev.stator.model.Item;
-import java.util.Iterator;
-import dev.stator.model.key.KeyRange;
-import java.util.List;
-import dev.stator.model.codec.MalformedEncodingException;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.stator.core.partition.Partition;
-import dev.stator.core.partition.PartitionHost;
-import dev.stator.core.wire.PartitionRequest;
-import dev.stator.core.wire.PartitionResponse;
-import dev.stator.model.key.PlacementKey;
-import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.partition.Partition;
+import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.wire.IndexMessage.EntriesListed;
 import dev.stator.core.wire.IndexMessage.FindEntries;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads single entries of a partition of an index, for the scrub of its table. One consistent read

@@ -1,6 +1,5 @@
 package dev.stator.core.changes;
 
-import dev.stator.model.key.PlacementKey;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.CommandCodec;
@@ -14,6 +13,7 @@ import dev.stator.core.wire.IndexMessage.ListEntries;
 import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;

@@ -1,30 +1,30 @@
 package dev.stator.core.changes;
 
-import java.util.stream.Stream;
-import java.util.ArrayList;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.IndexMessage;
+import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
+import dev.stator.core.wire.IndexMessage.EntriesListed;
+import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
-import java.util.HashSet;
-import dev.stator.model.table.IndexEntries;
-import dev.stator.core.wire.IndexMessage;
 import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.KeySchema;
+import dev.stator.model.table.SecondaryIndex;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import dev.stator.model.key.PlacementKey;
-import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.model.table.SecondaryIndex;
 import java.util.Set;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.format.StoreKey;
 import java.util.TreeMap;
-import dev.stator.core.wire.IndexMessage.ChangesNotTaken;
-import dev.stator.core.wire.IndexMessage.EntriesListed;
+import java.util.stream.Stream;
 
 /**
  * Compares one page of a partition with a global index, as a backfill or a {@link Sweep} that

@@ -1,12 +1,9 @@
 package dev.stator.core.changes;
 
-import dev.stator.model.key.KeyRange;
-import java.util.NavigableSet;
-import org.jspecify.annotations.Nullable;
-import java.util.TreeSet;
 import dev.stator.core.format.PartitionState.Records;
 import dev.stator.core.format.TableCatalog;
 import dev.stator.core.wire.IndexMessage;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
@@ -14,11 +11,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the global secondary indexes of a table, as far as they follow from one of its partitions:

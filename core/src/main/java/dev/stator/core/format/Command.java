@@ -1,7 +1,7 @@
 package dev.stator.core.format;
 
-import dev.stator.core.wire.ScrubState;
 import dev.stator.core.wire.FeedPosition;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.Item;

@@ -1,9 +1,9 @@
 package dev.stator.core.format;
 
-import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.wire.FeedPosition;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.wire.StreamFields;
 import dev.stator.core.wire.TransactionId;
 import dev.stator.core.wire.TransactionMark;

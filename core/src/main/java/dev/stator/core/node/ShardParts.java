@@ -1,7 +1,5 @@
 package dev.stator.core.node;
 
-import org.jspecify.annotations.Nullable;
-import dev.stator.core.node.scrub.Scrubber;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.hosting.HostedReplicas;
@@ -11,6 +9,7 @@ import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.node.replica.ReplicaHost;
 import dev.stator.core.node.replica.ReplicaStorage;
 import dev.stator.core.node.report.Reports;
+import dev.stator.core.node.scrub.Scrubber;
 import dev.stator.core.node.snapshot.Snapshots;
 import dev.stator.core.node.split.KeyOwnership;
 import dev.stator.core.node.split.SplitApplier;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the parts of a shard, and routes the calls that go from a lower package to a higher one.

@@ -1,6 +1,5 @@
 package dev.stator.core.operations;
 
-import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
@@ -26,6 +25,7 @@ import dev.stator.core.operations.api.ListEventsRequest;
 import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.ListPartitionsRequest;
+import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.ListStreamsRequest;
 import dev.stator.core.operations.api.ListTablesRequest;
 import dev.stator.core.operations.api.ListTagsOfResourceRequest;

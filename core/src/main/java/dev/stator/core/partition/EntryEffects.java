@@ -1,6 +1,5 @@
 package dev.stator.core.partition;
 
-import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.ChangeRecord;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
@@ -17,6 +16,7 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableSettings;

@@ -1,6 +1,5 @@
 package dev.stator.core.partition;
 
-import java.util.function.Predicate;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Bytes;
@@ -10,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

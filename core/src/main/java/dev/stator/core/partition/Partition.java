@@ -1,7 +1,5 @@
 package dev.stator.core.partition;
 
-import java.util.function.LongConsumer;
-import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
@@ -19,6 +17,7 @@ import dev.stator.core.wire.IndexMessage.TakeChanges;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
@@ -31,6 +30,7 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package dev.stator.core.wire;
 
-import dev.stator.model.key.PlacementKey;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;

@@ -1,8 +1,5 @@
 package dev.stator.core.wire;
 
-import dev.stator.model.codec.BinaryReader;
-import dev.stator.model.codec.BinaryWriter;
-import dev.stator.replication.GroupId;
 import dev.stator.core.wire.ScrubMessage.Digest;
 import dev.stator.core.wire.ScrubMessage.DigestFound;
 import dev.stator.core.wire.ScrubMessage.DigestWanted;
@@ -10,6 +7,9 @@ import dev.stator.core.wire.ScrubMessage.HealEnded;
 import dev.stator.core.wire.ScrubMessage.HealWanted;
 import dev.stator.core.wire.ScrubMessage.NoDigest;
 import dev.stator.core.wire.ScrubMessage.RowDigest;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.replication.GroupId;
 
 /** The messages of the scrub: a kind, the group, the LSN, and the fields of that kind. */
 final class ScrubCodec {

@@ -1,10 +1,10 @@
 package dev.stator.core.wire;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.Bytes;
-import java.util.List;
 import dev.stator.replication.NodeId;
+import java.util.List;
 import java.util.Optional;
 
 /**

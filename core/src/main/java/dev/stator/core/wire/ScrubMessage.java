@@ -2,8 +2,8 @@ package dev.stator.core.wire;
 
 import dev.stator.model.Bytes;
 import dev.stator.replication.GroupId;
-import java.util.List;
 import dev.stator.replication.NodeId;
+import java.util.List;
 
 /**
  * What a leader and the members of its group say while they compare one range. Each member answers

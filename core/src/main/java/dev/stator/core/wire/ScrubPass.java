@@ -1,11 +1,11 @@
 package dev.stator.core.wire;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.Bytes;
+import dev.stator.replication.NodeId;
 import java.util.Collection;
 import java.util.List;
-import dev.stator.replication.NodeId;
 import java.util.stream.Stream;
 
 /**

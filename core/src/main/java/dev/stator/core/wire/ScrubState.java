@@ -1,9 +1,9 @@
 package dev.stator.core.wire;
 
-import java.util.ArrayList;
+import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.Bytes;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

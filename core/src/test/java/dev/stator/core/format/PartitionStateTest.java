@@ -1,19 +1,19 @@
 package dev.stator.core.format;
 
-import dev.stator.model.Bytes;
-import java.util.List;
-import dev.stator.core.wire.ScrubFinding;
-import dev.stator.core.wire.ScrubPass;
-import dev.stator.core.wire.ScrubState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.wire.ScrubPass;
+import dev.stator.core.wire.ScrubState;
+import dev.stator.model.Bytes;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.NodeId;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,9 @@
 package dev.stator.core.node;
 
-import java.util.Objects;
-import dev.stator.core.wire.ScrubFinding;
-import dev.stator.core.node.port.ScrubLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.Address;
@@ -14,6 +12,7 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
@@ -29,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;

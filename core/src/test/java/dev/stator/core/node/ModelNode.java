@@ -1,13 +1,11 @@
 package dev.stator.core.node;
 
 import dev.stator.core.format.PartitionState;
-import dev.stator.core.wire.ScrubFinding;
-import dev.stator.core.node.port.ScrubLimits;
-import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;
@@ -16,6 +14,8 @@ import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;

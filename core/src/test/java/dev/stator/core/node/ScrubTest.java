@@ -1,19 +1,20 @@
 package dev.stator.core.node;
 
-import java.util.Arrays;
-import dev.stator.core.wire.FeatureLevel;
-import java.util.List;
-import java.util.Optional;
-import dev.stator.model.key.PlacementKey;
-import dev.stator.core.wire.ScrubFinding;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.wire.ScrubFinding.Kind;
 import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubState;
-import dev.stator.core.format.StoreKey;
-import dev.stator.core.store.StoreWrite;
+import dev.stator.model.key.PlacementKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.stator.core.wire.ScrubFinding.Kind;
 
 /** Three real shards scrub one group of some ten ranges. */
 class ScrubTest {

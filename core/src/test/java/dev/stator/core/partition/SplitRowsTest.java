@@ -1,19 +1,20 @@
 package dev.stator.core.partition;
 
-import dev.stator.replication.Ballot;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.stator.core.format.Command;
-import dev.stator.replication.GroupId;
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.SplitHistory;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.model.key.KeyRange;
-import java.util.List;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+import java.util.List;
 import java.util.Optional;
-import dev.stator.core.format.PartitionState;
-import dev.stator.core.wire.ScrubState;
-import dev.stator.core.format.SplitHistory;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
 
 class SplitRowsTest {
     @Test

@@ -1,11 +1,11 @@
 package dev.stator.server.cli;
 
-import dev.stator.server.config.ConfigException;
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.Optional;
 import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ScrubSettings;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

@@ -1,10 +1,10 @@
 package dev.stator.server.config;
 
-import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import dev.stator.core.node.port.ScrubLimits;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads the period and the rate of the scrub, as flags and the file have them. */
 public final class ScrubSettings {

@@ -1,11 +1,10 @@
 package dev.stator.server.directory;
 
-import dev.stator.server.runtime.Evidence;
-import java.util.List;
 import dev.stator.replication.NodeId;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
+import dev.stator.server.runtime.Evidence;
 import dev.stator.server.runtime.FreeSpace;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.Room;
@@ -34,6 +33,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;

@@ -1,8 +1,6 @@
 package dev.stator.server.embedded;
 
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import dev.stator.core.node.port.ScrubLimits;
-import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.server.config.Credential;
@@ -20,6 +18,7 @@ import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
 import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.server.monitoring.StoreMetrics;
 import dev.stator.server.node.LocalTransport;
 import dev.stator.server.node.NodeRuntime;
@@ -34,6 +33,7 @@ import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.DefaultEventLoop;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.stator.server.join;
 
-import dev.stator.server.directory.DataDirectory;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;

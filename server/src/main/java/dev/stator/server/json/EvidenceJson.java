@@ -1,18 +1,18 @@
 package dev.stator.server.json;
 
-import java.util.Base64;
-import java.io.ByteArrayOutputStream;
-import java.util.HexFormat;
-import dev.stator.model.Item;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.JsonGenerator;
-import java.util.List;
-import dev.stator.model.codec.MalformedEncodingException;
-import tools.jackson.core.ObjectWriteContext;
-import java.util.Optional;
 import dev.stator.core.format.StoreKey;
-import dev.stator.core.store.StoreWrite;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import java.io.ByteArrayOutputStream;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Writes the rows that the scrub keeps as evidence: one JSON object on each line. */
 public final class EvidenceJson {

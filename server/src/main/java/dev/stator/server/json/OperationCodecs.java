@@ -1,6 +1,5 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ScrubsResponse;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
@@ -34,6 +33,7 @@ import dev.stator.core.operations.api.PutItemResponse;
 import dev.stator.core.operations.api.PutResourcePolicyResponse;
 import dev.stator.core.operations.api.QueryResponse;
 import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.api.ScrubsResponse;
 import dev.stator.core.operations.api.TagResourceResponse;
 import dev.stator.core.operations.api.TransactGetItemsResponse;
 import dev.stator.core.operations.api.TransactWriteItemsResponse;

@@ -1,26 +1,26 @@
 package dev.stator.server.json;
 
-import dev.stator.model.error.ApiError;
-import dev.stator.model.error.ApiException;
-import java.util.ArrayList;
-import java.util.function.Function;
-import dev.stator.replication.GroupId;
-import java.util.HexFormat;
-import java.time.Instant;
-import tools.jackson.core.JsonGenerator;
-import java.util.List;
 import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.ListScrubsRequest;
-import java.util.Map;
-import dev.stator.replication.NodeId;
+import dev.stator.core.operations.api.ScrubsResponse;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.wire.ScrubState;
-import dev.stator.core.operations.api.ScrubsResponse;
-import java.util.concurrent.TimeUnit;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import tools.jackson.core.JsonGenerator;
 
 /** ListScrubs. */
 final class ScrubsCodec {

@@ -1,15 +1,16 @@
 package dev.stator.server.monitoring;
 
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import java.util.List;
-import java.util.Locale;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import dev.stator.server.node.NodeRuntime;
-import dev.stator.core.wire.ScrubFinding;
-import dev.stator.core.wire.ScrubReport;
 import static dev.stator.server.monitoring.ProcessMetrics.gauge;
 import static dev.stator.server.monitoring.ProcessMetrics.point;
+
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.wire.ScrubReport;
+import dev.stator.server.node.NodeRuntime;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
+import java.util.Locale;
 
 /** Metrics of the scrub. Each node tells of the partitions of which it has a replica with items. */
 public final class ScrubMetrics {

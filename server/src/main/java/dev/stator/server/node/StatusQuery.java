@@ -1,7 +1,7 @@
 package dev.stator.server.node;
 
-import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.wire.ScrubReport;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.server.runtime.ControlRunner;

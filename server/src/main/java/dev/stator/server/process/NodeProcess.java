@@ -1,6 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -33,6 +32,7 @@ import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
 import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.server.monitoring.StoreMetrics;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.ProcessMemory;

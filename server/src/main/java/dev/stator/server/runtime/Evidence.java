@@ -1,13 +1,13 @@
 package dev.stator.server.runtime;
 
-import java.nio.ByteBuffer;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.replication.GroupId;
+import dev.stator.server.json.EvidenceJson;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
-import dev.stator.server.json.EvidenceJson;
-import dev.stator.replication.GroupId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
-import dev.stator.core.store.StoreWrite;
 
 /**
  * The rows that a node's replicas had before the scrub healed them, one file for each healing. A

@@ -1,22 +1,22 @@
 package dev.stator.server.runtime;
 
-import dev.stator.storage.store.CorruptStoreException;
-import java.util.ArrayList;
+import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.wire.FileReport;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.disk.DamagedFileException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
-import dev.stator.core.wire.FileReport;
+import dev.stator.storage.store.CorruptStoreException;
+import dev.stator.storage.store.PartitionStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.stator.storage.store.PartitionStore;
-import dev.stator.core.node.port.ScrubLimits;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.TreeSet;
 
 /**
  * Reads those files of a node for their checksums that no comparison of replicas reads: the

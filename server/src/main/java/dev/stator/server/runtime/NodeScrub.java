@@ -1,8 +1,8 @@
 package dev.stator.server.runtime;
 
-import java.util.function.Function;
-import dev.stator.replication.NodeId;
 import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.replication.NodeId;
+import java.util.function.Function;
 
 /**
  * What the scrubs of a node's shards share.

@@ -1,11 +1,10 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.wire.FeatureLevel;
-import java.util.function.IntSupplier;
-import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ScrubOrder;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * Answers routers that ask a node for its replicas. The shards answer between their other tasks,

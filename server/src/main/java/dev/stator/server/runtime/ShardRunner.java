@@ -1,12 +1,10 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.wire.ScrubOrder;
-import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;
@@ -23,6 +21,8 @@ import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubOrder;
+import dev.stator.core.wire.ScrubReport;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;

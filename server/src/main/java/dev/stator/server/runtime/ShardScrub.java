@@ -1,27 +1,27 @@
 package dev.stator.server.runtime;
 
-import dev.stator.storage.store.CorruptStoreException;
-import java.util.function.Consumer;
-import java.util.concurrent.Executor;
-import dev.stator.replication.GroupId;
-import java.util.HashSet;
-import java.util.HexFormat;
-import java.io.IOException;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Objects;
-import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.ScrubPort;
-import java.util.Set;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
-import dev.stator.storage.store.StoreView;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.store.CorruptStoreException;
+import dev.stator.storage.store.StoreView;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the scrub of one shard to the node's store, its evidence and its log. */
 final class ShardScrub implements ScrubPort {

@@ -1,6 +1,5 @@
 package dev.stator.server.runtime;
 
-import dev.stator.storage.store.StoreView;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
@@ -14,6 +13,7 @@ import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.store.PartitionStore;
 import dev.stator.storage.store.PendingBatches;
 import dev.stator.storage.store.StoreFile;
+import dev.stator.storage.store.StoreView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

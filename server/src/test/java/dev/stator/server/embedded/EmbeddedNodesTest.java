@@ -1,8 +1,8 @@
 package dev.stator.server.embedded;
 
-import dev.stator.core.node.port.ScrubLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.formation.Genesis;

@@ -1,17 +1,18 @@
 package dev.stator.server.runtime;
 
-import dev.stator.storage.disk.Disk;
-import dev.stator.storage.disk.FileDisk;
-import java.nio.file.Files;
-import dev.stator.replication.GroupId;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import dev.stator.core.store.StoreWrite;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.store.StoreWrite;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EvidenceTest {
     @Test

@@ -1,11 +1,11 @@
 package dev.stator.simulator.check;
 
-import dev.stator.core.wire.ScrubState;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.SplitHistory;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.replication.GroupRecord;

@@ -1,12 +1,12 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
 import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;

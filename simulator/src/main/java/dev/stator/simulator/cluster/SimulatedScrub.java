@@ -1,16 +1,16 @@
 package dev.stator.simulator.cluster;
 
-import java.util.function.BooleanSupplier;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.function.Consumer;
-import dev.stator.replication.GroupId;
-import java.util.List;
-import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**

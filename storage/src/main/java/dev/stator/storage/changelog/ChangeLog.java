@@ -1,7 +1,5 @@
 package dev.stator.storage.changelog;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
@@ -16,11 +14,13 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.IntPredicate;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package dev.stator.storage.store;
 
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
 import java.io.IOException;
 import java.util.List;

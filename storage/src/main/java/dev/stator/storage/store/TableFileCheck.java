@@ -1,14 +1,14 @@
 package dev.stator.storage.store;
 
+import dev.stator.core.store.StoreRange;
 import java.util.Arrays;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
-import dev.stator.core.store.StoreRange;
-import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 

@@ -1,17 +1,17 @@
 package dev.stator.tools.cli;
 
-import java.util.Iterator;
-import java.util.Map;
-import dev.stator.tools.report.ScrubTable;
-import java.util.StringJoiner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
 import dev.stator.tools.report.NodePage;
+import dev.stator.tools.report.ScrubTable;
 import java.io.IOException;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 /** Calls the operations of operators at one node. */
 record AdminClient(WaitingClient client) {

@@ -1,8 +1,5 @@
 package dev.stator.tools.cli;
 
-import java.util.List;
-import dev.stator.tools.report.ScrubTable;
-import dev.stator.tools.report.WantedScrub;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.EventLines;
@@ -10,8 +7,11 @@ import dev.stator.tools.report.GroupTable;
 import dev.stator.tools.report.Health;
 import dev.stator.tools.report.NodeTable;
 import dev.stator.tools.report.PartitionTable;
+import dev.stator.tools.report.ScrubTable;
+import dev.stator.tools.report.WantedScrub;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;

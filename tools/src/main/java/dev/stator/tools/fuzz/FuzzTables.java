@@ -1,7 +1,7 @@
 package dev.stator.tools.fuzz;
 
-import dev.stator.tools.json.Json;
 import dev.stator.tools.fuzz.FuzzConnection.Reply;
+import dev.stator.tools.json.Json;
 import dev.stator.tools.json.Json.Arr;
 import dev.stator.tools.json.Json.Text;
 import java.io.IOException;

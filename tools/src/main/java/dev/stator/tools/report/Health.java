@@ -1,13 +1,13 @@
 package dev.stator.tools.report;
 
 import dev.stator.tools.json.Json;
-import java.util.OptionalLong;
 import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;

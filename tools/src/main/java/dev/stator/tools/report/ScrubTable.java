@@ -1,7 +1,7 @@
 package dev.stator.tools.report;
 
-import java.util.ArrayList;
 import dev.stator.tools.json.Json;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package dev.stator.tools.report;
 
-import java.util.ArrayList;
-import java.time.Duration;
 import dev.stator.tools.json.Json;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,8 +1,8 @@
 package dev.stator.tools.report;
 
+import dev.stator.tools.json.Json;
 import java.util.HashMap;
 import java.util.HashSet;
-import dev.stator.tools.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

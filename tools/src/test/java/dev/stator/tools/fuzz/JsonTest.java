@@ -1,8 +1,8 @@
 package dev.stator.tools.fuzz;
 
-import dev.stator.tools.json.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.tools.json.Json;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {

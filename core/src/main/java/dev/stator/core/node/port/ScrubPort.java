@@ -1,10 +1,10 @@
 package dev.stator.core.node.port;
 
-import java.util.function.Consumer;
+import dev.stator.core.store.StoreWrite;
+import dev.stator.core.wire.ScrubFinding;
 import dev.stator.replication.GroupId;
 import java.util.List;
-import dev.stator.core.wire.ScrubFinding;
-import dev.stator.core.store.StoreWrite;
+import java.util.function.Consumer;
 
 /** What the process provides to the scrub of a shard, under the rules of {@link ShardPort}. */
 public interface ScrubPort {

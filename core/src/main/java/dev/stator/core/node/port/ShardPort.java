@@ -1,6 +1,5 @@
 package dev.stator.core.node.port;
 
-import java.util.Optional;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
@@ -13,6 +12,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,7 @@
 package dev.stator.core.node.replica;
 
-import dev.stator.core.changes.EntryLookup;
-import dev.stator.replication.GroupId;
 import dev.stator.core.changes.EntryListing;
+import dev.stator.core.changes.EntryLookup;
 import dev.stator.core.changes.FeedHost;
 import dev.stator.core.changes.Propagator;
 import dev.stator.core.format.Command;
@@ -33,6 +32,7 @@ import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;

@@ -1,23 +1,23 @@
 package dev.stator.core.node.scrub;
 
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.Address;
-import dev.stator.replication.GroupId;
-import dev.stator.core.node.replica.HostedReplica;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.stator.core.node.snapshot.Repairs;
-import dev.stator.core.wire.ScrubMessage;
-import dev.stator.core.node.port.ScrubPort;
-import java.util.SequencedMap;
 import dev.stator.core.node.context.ShardContext;
-import java.util.concurrent.TimeUnit;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.snapshot.Repairs;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ScrubMessage;
 import dev.stator.core.wire.ScrubMessage.DigestWanted;
 import dev.stator.core.wire.ScrubMessage.HealEnded;
 import dev.stator.core.wire.ScrubMessage.HealWanted;
 import dev.stator.core.wire.ScrubMessage.NoDigest;
+import dev.stator.replication.GroupId;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The copies that a shard holds for the leaders of its groups, at most one of each group. */
 final class Copies {

@@ -1,34 +1,34 @@
 package dev.stator.core.node.scrub;
 
-import dev.stator.core.wire.Message;
-import dev.stator.core.wire.Address;
-import java.util.ArrayDeque;
-import dev.stator.model.Bytes;
-import java.util.function.Consumer;
-import java.util.Deque;
-import dev.stator.core.node.replica.HostedReplica;
-import java.util.List;
-import java.util.NavigableMap;
-import dev.stator.replication.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import dev.stator.core.node.snapshot.Repairs;
-import dev.stator.core.wire.ReplicaDescriptor;
-import dev.stator.core.wire.ScrubMessage;
-import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SnapshotView;
-import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.snapshot.Repairs;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
-import java.util.TreeMap;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ScrubMessage;
 import dev.stator.core.wire.ScrubMessage.DigestFound;
 import dev.stator.core.wire.ScrubMessage.DigestWanted;
 import dev.stator.core.wire.ScrubMessage.HealEnded;
 import dev.stator.core.wire.ScrubMessage.HealWanted;
 import dev.stator.core.wire.ScrubMessage.NoDigest;
+import dev.stator.model.Bytes;
+import dev.stator.replication.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One replica as it was at an entry of the scrub. It holds a view of the store, and answers the

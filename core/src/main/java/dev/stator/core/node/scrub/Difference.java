@@ -1,19 +1,19 @@
 package dev.stator.core.node.scrub;
 
-import java.util.ArrayList;
+import dev.stator.core.wire.ScrubMessage.Digest;
+import dev.stator.core.wire.ScrubMessage.RowDigest;
 import dev.stator.model.Bytes;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.function.Function;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import dev.stator.replication.NodeId;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import dev.stator.core.wire.ScrubMessage.Digest;
-import dev.stator.core.wire.ScrubMessage.RowDigest;
+import java.util.function.Function;
 
 /**
  * A key at which copies differ. A missing row counts as a value.

@@ -1,16 +1,16 @@
 package dev.stator.core.node.scrub;
 
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
-import dev.stator.model.Bytes;
-import java.util.List;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import dev.stator.core.store.StoreRange;
 import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ScrubMessage.Digest;
 import dev.stator.core.wire.ScrubMessage.DigestWanted;
 import dev.stator.core.wire.ScrubMessage.RowDigest;
+import dev.stator.model.Bytes;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Digests the rows of one range. One thread at a time uses it. */
 final class Digester implements Collector {

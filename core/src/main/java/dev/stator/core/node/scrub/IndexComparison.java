@@ -1,22 +1,22 @@
 package dev.stator.core.node.scrub;
 
-import java.nio.ByteBuffer;
-import dev.stator.model.Bytes;
 import dev.stator.core.changes.FeedHost;
-import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.changes.IndexAudit;
-import dev.stator.model.key.KeyRange;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.stator.model.key.PlacementKey;
+import dev.stator.core.changes.IndexAudit.Side;
 import dev.stator.core.changes.Propagator;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubPass;
-import dev.stator.core.node.context.ShardContext;
-import dev.stator.core.store.StoreBatch;
-import dev.stator.core.format.StoreKey;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
-import dev.stator.core.changes.IndexAudit.Side;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a partition of a table with its global indexes, one page in each step. For each index it

@@ -1,13 +1,13 @@
 package dev.stator.core.node.scrub;
 
-import dev.stator.core.store.StoreBatch;
-import dev.stator.replication.Ballot;
-import dev.stator.core.node.replica.HostedReplica;
-import dev.stator.replication.NodeId;
-import dev.stator.core.wire.ScrubMessage;
-import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.wire.ScrubState;
 import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.ScrubMessage;
+import dev.stator.core.wire.ScrubState;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.NodeId;
 
 /**
  * A pass that this shard leads. Each step logs the state of the pass, and then compares one range.

@@ -1,10 +1,10 @@
 package dev.stator.core.node.scrub;
 
-import dev.stator.core.wire.Message;
-import java.util.Collection;
-import dev.stator.replication.NodeId;
-import dev.stator.core.wire.ScrubMessage;
 import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.ScrubMessage;
+import dev.stator.replication.NodeId;
+import java.util.Collection;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;

@@ -1,14 +1,14 @@
 package dev.stator.core.node.scrub;
 
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.wire.ScrubFinding;
+import dev.stator.core.wire.ScrubPass;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.model.Bytes;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.Optional;
-import dev.stator.core.wire.ScrubFinding;
-import dev.stator.core.wire.ScrubPass;
-import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.wire.ScrubState;
-import dev.stator.core.node.context.ShardContext;
 
 /** The state of a pass at its leader, which is ahead of the log by at most one step. */
 final class Progress {

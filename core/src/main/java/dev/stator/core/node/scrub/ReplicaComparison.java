@@ -1,32 +1,32 @@
 package dev.stator.core.node.scrub;
 
-import dev.stator.model.Bytes;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.function.Consumer;
-import dev.stator.core.node.replica.HostedReplica;
-import java.util.List;
-import dev.stator.replication.Member;
-import dev.stator.replication.NodeId;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
-import dev.stator.core.wire.ScrubMessage;
-import dev.stator.core.wire.ScrubPass;
-import java.util.Set;
-import dev.stator.core.node.context.ShardContext;
-import java.util.SortedMap;
 import dev.stator.core.format.StoreKey;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.store.StoreRange;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import dev.stator.core.wire.ScrubFinding.Kind;
+import dev.stator.core.wire.ScrubMessage;
 import dev.stator.core.wire.ScrubMessage.Digest;
 import dev.stator.core.wire.ScrubMessage.DigestFound;
 import dev.stator.core.wire.ScrubMessage.DigestWanted;
 import dev.stator.core.wire.ScrubMessage.HealEnded;
 import dev.stator.core.wire.ScrubMessage.HealWanted;
 import dev.stator.core.wire.ScrubMessage.NoDigest;
+import dev.stator.core.wire.ScrubPass;
+import dev.stator.model.Bytes;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the replicas of one partition, one range in each step.

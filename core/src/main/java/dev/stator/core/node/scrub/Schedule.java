@@ -1,9 +1,9 @@
 package dev.stator.core.node.scrub;
 
-import dev.stator.replication.GroupId;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubState;
+import dev.stator.replication.GroupId;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,29 +1,29 @@
 package dev.stator.core.node.scrub;
 
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.ScrubPort;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.node.snapshot.Repairs;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ScrubMessage;
+import dev.stator.core.wire.ScrubOrder;
+import dev.stator.core.wire.ScrubReport;
+import dev.stator.core.wire.ScrubState;
+import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Collection;
-import dev.stator.core.wire.FeatureLevel;
-import dev.stator.replication.GroupId;
-import dev.stator.core.node.replica.HostedReplica;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import dev.stator.core.node.snapshot.Repairs;
-import dev.stator.core.wire.ScrubMessage;
-import dev.stator.core.wire.ScrubOrder;
-import dev.stator.core.node.port.ScrubPort;
-import dev.stator.core.wire.ScrubReport;
-import dev.stator.core.wire.ScrubState;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
-import dev.stator.core.node.context.ShardContext;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scrub of one shard. It runs the passes of the groups that the shard leads, one step at a time

@@ -1,6 +1,5 @@
 package dev.stator.core.node.snapshot;
 
-import java.util.function.Consumer;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.node.context.ShardContext;
@@ -27,6 +26,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,5 @@
 package dev.stator.core.node.snapshot;
 
-import java.util.function.Consumer;
-import dev.stator.replication.NodeId;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.port.ShardPort;
@@ -19,11 +17,13 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SnapshotMessage.RowsFound;
 import dev.stator.core.wire.SnapshotMessage.RowsWanted;
+import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

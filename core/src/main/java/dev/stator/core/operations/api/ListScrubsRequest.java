@@ -1,7 +1,7 @@
 package dev.stator.core.operations.api;
 
-import java.util.List;
 import dev.stator.core.wire.ScrubOrder;
+import java.util.List;
 
 /**
  * Asks for the scrubs of one page of groups, and passes an order on. Only operators have this

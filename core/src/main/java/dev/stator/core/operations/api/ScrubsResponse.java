@@ -1,11 +1,11 @@
 package dev.stator.core.operations.api;
 
 import dev.stator.core.wire.FileReport;
-import java.util.List;
+import dev.stator.core.wire.ScrubReport;
 import dev.stator.replication.NodeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import dev.stator.core.wire.ScrubReport;
 
 /**
  * The scrubs of one page of groups, as their nodes have told during this request.

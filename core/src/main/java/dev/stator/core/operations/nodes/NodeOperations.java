@@ -1,12 +1,11 @@
 package dev.stator.core.operations.nodes;
 
-import java.util.function.Consumer;
-import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.EventsResponse;
 import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.ListPartitionsRequest;
+import dev.stator.core.operations.api.ListScrubsRequest;
 import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.operations.api.RemoveNodeRequest;
 import dev.stator.core.operations.api.ReplaceNodeRequest;
@@ -17,6 +16,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.replication.GroupId;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** What operators ask about nodes and groups. */
 public final class NodeOperations {

@@ -1,20 +1,20 @@
 package dev.stator.core.operations.nodes;
 
-import java.util.ArrayList;
-import dev.stator.core.wire.FileReport;
-import dev.stator.replication.GroupId;
-import java.util.List;
-import java.util.Map;
+import dev.stator.core.operations.api.ScrubsResponse;
 import dev.stator.core.operations.context.OperationContext;
-import java.util.Optional;
-import java.util.OptionalLong;
+import dev.stator.core.operations.context.OperationContext.NodeAnswer;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FileReport;
 import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.wire.ScrubReport;
-import dev.stator.core.operations.api.ScrubsResponse;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.operations.context.OperationContext.NodeAnswer;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 
 /**
  * One page of ListScrubs. The control plane says which groups there are, and the nodes how their

@@ -1,13 +1,14 @@
 package dev.stator.core.node.scrub;
 
-import dev.stator.replication.GroupId;
-import dev.stator.model.key.KeyRange;
-import java.util.stream.LongStream;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ScrubState;
-import org.junit.jupiter.api.Test;
+import dev.stator.model.key.KeyRange;
+import dev.stator.replication.GroupId;
 import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 
 class ScheduleTest {
     private static final long HOUR = TimeUnit.HOURS.toMillis(1);
