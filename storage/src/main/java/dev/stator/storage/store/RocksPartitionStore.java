@@ -11,6 +11,25 @@ import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.storage.disk.FileDisk;
+
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.IngestExternalFileOptions;
+import org.rocksdb.Options;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Status;
+import org.rocksdb.TableProperties;
+import org.rocksdb.WriteBatch;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,24 +45,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.EnvOptions;
-import org.rocksdb.FlushOptions;
-import org.rocksdb.IngestExternalFileOptions;
-import org.rocksdb.Options;
-import org.rocksdb.PerfContext;
-import org.rocksdb.PerfLevel;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.ReadTier;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
-import org.rocksdb.Status;
-import org.rocksdb.TableProperties;
-import org.rocksdb.WriteBatch;
 
 /**
  * The store on disk: a RocksDB with two column families, items and positions. {@link RocksSettings}
@@ -532,7 +533,7 @@ public final class RocksPartitionStore implements PartitionStore {
     @Override
     public StoreView view() {
         guard.enter();
-        return new View(holes, db.getSnapshot());
+        return new RocksView(db, positionsFamily, new Viewed());
     }
 
     @Override
@@ -727,78 +728,24 @@ public final class RocksPartitionStore implements PartitionStore {
         }
     }
 
-    private final class View implements StoreView {
-        private final UseGuard viewGuard = new UseGuard("the view");
-        private final Holes viewHoles;
-        private final Snapshot snapshot;
-        private final ReadOptions viewReads;
+    private final class Viewed implements RocksView.Store {
+        /** Taken before the snapshot. */
+        private final Holes lost = holes;
 
-        View(Holes viewHoles, Snapshot snapshot) {
-            this.viewHoles = viewHoles;
-            this.snapshot = snapshot;
-            this.viewReads = new ReadOptions().setSnapshot(snapshot);
+        @Override
+        public byte @Nullable [] get(byte[] key, ReadOptions options) throws IOException {
+            return RocksPartitionStore.this.get(key, options, lost);
         }
 
         @Override
-        public @Nullable StorePosition position(long groupId) throws IOException {
-            viewGuard.enter();
-            try {
-                byte[] key = StoredPosition.key(groupId);
-                byte[] stored = db.get(positionsFamily, viewReads, key);
-                return stored == null ? null : StoredPosition.read(key, stored);
-            } catch (RocksDBException e) {
-                throw failure("reading a position", e);
-            } finally {
-                viewGuard.leave();
-            }
+        public void scan(
+                StoreRange range, boolean forward, ReadOptions options, ItemVisitor visitor)
+                throws IOException {
+            scanSound(lost, range, forward, options, visitor);
         }
 
         @Override
-        public byte @Nullable [] get(byte[] key) throws IOException {
-            viewGuard.enter();
-            try {
-                return RocksPartitionStore.this.get(key, viewReads, viewHoles);
-            } finally {
-                viewGuard.leave();
-            }
-        }
-
-        @Override
-        public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
-            viewGuard.enter();
-            try (ReadOptions options = scanOptions()) {
-                scanSound(viewHoles, range, true, options, visitor);
-            } finally {
-                viewGuard.leave();
-            }
-        }
-
-        @Override
-        public void scanReverse(StoreRange range, ItemVisitor visitor) throws IOException {
-            viewGuard.enter();
-            try (ReadOptions options = scanOptions()) {
-                scanSound(viewHoles, range, false, options, visitor);
-            } finally {
-                viewGuard.leave();
-            }
-        }
-
-        /** A copy reads each block once, and is not to push those of clients out of the cache. */
-        private ReadOptions scanOptions() {
-            return new ReadOptions().setSnapshot(snapshot).setFillCache(false);
-        }
-
-        @Override
-        public void close() {
-            if (!viewGuard.close()) {
-                return;
-            }
-            if (!viewGuard.awaitUnused(CLOSE_MILLIS_MAX)) {
-                throw new IllegalStateException("the view is still in use");
-            }
-            viewReads.close();
-            db.releaseSnapshot(snapshot);
-            snapshot.close();
+        public void leave() {
             guard.leave();
         }
     }
