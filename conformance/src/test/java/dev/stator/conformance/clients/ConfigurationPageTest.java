@@ -6,6 +6,10 @@ import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.tools.cli.ToolsCommand;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -21,8 +25,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Holds the manual against the program: flags, keys, variables and exit codes. */
 class ConfigurationPageTest {
@@ -125,16 +127,18 @@ class ConfigurationPageTest {
 
     /** A value for each key of {@code stator start}. */
     private static final Map<String, String> VALUES =
-            Map.of(
-                    "host", "127.0.0.1",
-                    "port", "0",
-                    "dataDir", "data",
-                    "inMemory", "false",
-                    "credentials", "[{accessKeyId: a, secretAccessKey: b}]",
-                    "credentialsFile", "keys.yaml",
-                    "region", "eu-west-1",
-                    "tls", "{certificate: c.pem, key: k.pem}",
-                    "metrics", "127.0.0.1:0");
+            Map.ofEntries(
+                    Map.entry("host", "127.0.0.1"),
+                    Map.entry("port", "0"),
+                    Map.entry("dataDir", "data"),
+                    Map.entry("inMemory", "false"),
+                    Map.entry("credentials", "[{accessKeyId: a, secretAccessKey: b}]"),
+                    Map.entry("credentialsFile", "keys.yaml"),
+                    Map.entry("region", "eu-west-1"),
+                    Map.entry("tls", "{certificate: c.pem, key: k.pem}"),
+                    Map.entry("metrics", "127.0.0.1:0"),
+                    Map.entry("scrubPeriod", "12h"),
+                    Map.entry("scrubRate", "8"));
 
     @Test
     void everyKeyOfThePageIsTaken() throws Exception {
