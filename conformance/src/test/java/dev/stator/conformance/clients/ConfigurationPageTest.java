@@ -6,10 +6,6 @@ import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.tools.cli.ToolsCommand;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -25,6 +21,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Holds the manual against the program: flags, keys, variables and exit codes. */
 class ConfigurationPageTest {

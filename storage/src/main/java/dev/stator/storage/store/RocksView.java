@@ -4,15 +4,13 @@ import static dev.stator.storage.store.RocksFailures.failure;
 
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
-
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
-
-import java.io.IOException;
 
 /** A view of a {@link RocksPartitionStore}: it reads at one snapshot of the database. */
 final class RocksView implements StoreView {
