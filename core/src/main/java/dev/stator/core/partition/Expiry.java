@@ -43,10 +43,14 @@ final class Expiry {
     static final long DELETES_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * For how many times as long as a round took no other one begins. Rounds take longer where
-     * clients keep the node busy, so that most of the time is theirs.
+     * For how many times as long as a round took no other one begins on a busy shard, so that most
+     * of the time is the clients'. With fewer calls the pause shrinks by their square.
      */
     static final int PAUSES = 150;
+
+    private static final int PAUSES_MIN = 3;
+
+    static final long BUSY_CALLS_PER_SECOND = 2_000;
 
     /** For each such time that items are late, as much of the time again: a table must keep up. */
     static final long LATE_SECONDS = TimeUnit.MINUTES.toSeconds(30);
@@ -427,7 +431,9 @@ final class Expiry {
             long tookMillis = Math.clamp(nowMillis - beganMillis, 0, ROUND_MILLIS_MAX);
             long lateSeconds =
                     TimeUnit.MILLISECONDS.toSeconds(nowMillis) - due.getFirst().seconds();
-            return TimeUnit.MILLISECONDS.toNanos(tookMillis * PAUSES)
+            double busy = Math.min(1, (double) host.callsPerSecond() / BUSY_CALLS_PER_SECOND);
+            double pauses = Math.max(PAUSES_MIN, PAUSES * busy * busy);
+            return (long) (TimeUnit.MILLISECONDS.toNanos(tookMillis) * pauses)
                     / (1 + Math.max(0, lateSeconds) / LATE_SECONDS);
         }
 

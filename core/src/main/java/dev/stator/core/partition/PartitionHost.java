@@ -123,6 +123,11 @@ public interface PartitionHost {
     /** The partition has taken a request for a key, or an entry of its index. */
     default void accessed(PlacementKey key, boolean writes) {}
 
+    /** How many calls a second all partitions of the shard have taken lately. */
+    default long callsPerSecond() {
+        return 0;
+    }
+
     /** The wall clock in milliseconds since 1970, for the timestamps of items. */
     long wallClockMillis();
 

@@ -166,6 +166,18 @@ class ExpiryTest {
     }
 
     @Test
+    void aShardWithFewCallsDeletesWithoutLongPauses() {
+        enable(1);
+        run(1);
+        for (int i = 0; i < 10 * Expiry.DELETES_MAX; i++) {
+            leader.call(put("old" + i, nowSeconds() - 5));
+        }
+        host.callsPerSecond = Expiry.BUSY_CALLS_PER_SECOND / 10;
+        run(3, 10);
+        assertThat(rows()).as("only the state of the search is left").isEqualTo(1);
+    }
+
+    @Test
     void mostOfTheTimeIsLeftToClients() {
         enable(1);
         run(1);
@@ -173,6 +185,7 @@ class ExpiryTest {
         for (int i = 0; i < rounds * Expiry.DELETES_MAX; i++) {
             leader.call(put("old" + i, nowSeconds() - 5));
         }
+        host.callsPerSecond = Expiry.BUSY_CALLS_PER_SECOND;
         long rowsBefore = rows();
         run(3, 10);
         assertThat(rowsBefore - rows()).isBetween(2L * Expiry.DELETES_MAX, 4L * Expiry.DELETES_MAX);
@@ -391,6 +404,7 @@ class ExpiryTest {
         for (int i = 0; i < 10 * Expiry.DELETES_MAX; i++) {
             leader.call(put("old" + i, expiredSeconds));
         }
+        host.callsPerSecond = Expiry.BUSY_CALLS_PER_SECOND;
         run(3, 10);
         assertThat(leader.partition.expiredItems())
                 .isEqualTo(new ExpiredItems(rows() - 1, expiredSeconds));

@@ -34,6 +34,7 @@ final class ScriptedHost implements PartitionHost {
     boolean serves;
     boolean servesEventually = true;
     Optional<NodeId> leader = Optional.empty();
+    long callsPerSecond;
     long wallClockMillis = 1_000;
     boolean callersHaveGivenUp;
     long collectionBytesMax = Long.MAX_VALUE;
@@ -163,6 +164,11 @@ final class ScriptedHost implements PartitionHost {
     @Override
     public boolean hasGivenUp(Caller caller) {
         return callersHaveGivenUp;
+    }
+
+    @Override
+    public long callsPerSecond() {
+        return callsPerSecond;
     }
 
     @Override

@@ -46,6 +46,7 @@ public final class ShardContext {
     private final Intake intake;
     private final LogTickets tickets;
     private final AwakeReplicas awake = new AwakeReplicas();
+    private final CallRate calls;
     private long lastCallId;
     private long nowNanos;
 
@@ -66,11 +67,16 @@ public final class ShardContext {
         this.logs = new LogBudget(setup.limits(), nowNanos);
         this.intake = new Intake(setup.limits(), port, logs);
         this.tickets = new LogTickets(port, intake);
+        this.calls = new CallRate(nowNanos);
     }
 
     /** Sets the time of the event that the shard is about to handle. */
     public void beginEvent(long now) {
         nowNanos = now;
+    }
+
+    public CallRate calls() {
+        return calls;
     }
 
     /** Returns the time of the current event, on the node's monotonic clock. */

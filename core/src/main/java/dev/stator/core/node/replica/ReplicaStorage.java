@@ -459,6 +459,11 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
+    public long callsPerSecond() {
+        return shard.calls().perSecond(shard.nowNanos());
+    }
+
+    @Override
     public long wallClockMillis() {
         return shard.port().wallClockMillis();
     }
