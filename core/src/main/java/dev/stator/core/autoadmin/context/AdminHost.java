@@ -7,6 +7,7 @@ import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The port to the process that runs auto-admin. Its methods must not call auto-admin back. */
@@ -56,6 +57,11 @@ public interface AdminHost {
      */
     default void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
         reply.accept(FeatureLevel.NO_HEALTH_YET);
+    }
+
+    /** Returns the node's spool and archivist; empty if the node has no archive. */
+    default Optional<ArchivePort> archive() {
+        return Optional.empty();
     }
 
     /** Returns how full and how busy this node is. */

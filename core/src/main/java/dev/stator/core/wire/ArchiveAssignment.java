@@ -1,0 +1,74 @@
+package dev.stator.core.wire;
+
+import dev.stator.core.wire.ArchiveReport.Contradiction;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+
+/**
+ * What auto-admin wants of the archivist on its own node. Each assignment replaces the one before.
+ * One with another epoch or token makes the archivist begin anew.
+ *
+ * @param vouched the log objects that the cluster's nodes have reported; no others may be read
+ * @param tables the archived tables that exist, in order, the system group's first. A table that is
+ *     no longer named was deleted, or is archived no longer
+ * @param checkDemand each change to a value other than zero asks for a check of all objects at once
+ */
+public record ArchiveAssignment(
+        Claim claim,
+        List<Vouched> vouched,
+        List<Table> tables,
+        List<Pin> pins,
+        List<Contradiction> contradictions,
+        long checkDemand) {
+    public ArchiveAssignment {
+        vouched = List.copyOf(vouched);
+        tables = List.copyOf(tables);
+        pins = List.copyOf(pins);
+        contradictions = List.copyOf(contradictions);
+    }
+
+    /**
+     * A tenure's claim to an epoch, as the system group has committed it.
+     *
+     * @param epoch a random positive number
+     * @param token goes into each manifest that this archivist publishes
+     * @param knownTokens those of the cluster's last tenures, this one included. A latest manifest
+     *     with any other token makes the epoch {@link ArchiveStatus.State#FOREIGN}
+     * @param isConfirmed whether auto-admin has held the nodes' reports against {@link
+     *     ArchiveStatus.Manifest#folded}. Until then the archivist reads the latest manifest and
+     *     tells its status, and writes and deletes nothing
+     */
+    public record Claim(long epoch, long token, List<Long> knownTokens, boolean isConfirmed) {
+        public Claim {
+            knownTokens = List.copyOf(knownTokens);
+        }
+    }
+
+    /** The {@link ArchiveReport#uploads} of one node. */
+    public record Vouched(NodeId node, List<Uploaded> runs) {
+        public Vouched {
+            runs = List.copyOf(runs);
+        }
+    }
+
+    /**
+     * An archived table.
+     *
+     * @param retentionMillis how far its window reaches back
+     * @param partitions as the table's record has them, which may lag behind a split
+     */
+    public record Table(TableId id, long retentionMillis, List<Partition> partitions) {
+        public Table {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    public record Partition(GroupId group, KeyRange range) {}
+
+    /** Keeps a moment of a table from retention, also when the table is no longer named. */
+    public record Pin(TableId table, long micros) {}
+}

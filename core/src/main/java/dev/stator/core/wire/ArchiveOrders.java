@@ -1,0 +1,36 @@
+package dev.stator.core.wire;
+
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import java.util.List;
+
+/**
+ * What auto-admin wants of one storage node's spool. It repeats the orders about once a second, and
+ * each replaces the one before. A node keeps the choice of tables across its restarts.
+ *
+ * @param epoch the epoch that readers of the archive use, or zero while there is none
+ * @param spoolsAll whether every table is archived, whatever {@code tables} says
+ * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}
+ * @param bases the bases that this node is to take; one that is no longer named may be given up
+ * @param demand each change to a value other than zero asks the node's leaders for marks, and the
+ *     node for an upload, at once
+ */
+public record ArchiveOrders(
+        long epoch, boolean spoolsAll, List<TableId> tables, List<Base> bases, long demand) {
+    /** How many bases one node is asked for at a time. */
+    public static final int BASES_MAX = 64;
+
+    public static final ArchiveOrders NONE = new ArchiveOrders(0, false, List.of(), List.of(), 0);
+
+    public ArchiveOrders {
+        tables = List.copyOf(tables);
+        bases = List.copyOf(bases);
+    }
+
+    /**
+     * Asks for a base of the node's replica.
+     *
+     * @param number tells orders apart: a run of a node takes one base for each group and number
+     */
+    public record Base(GroupId group, long number) {}
+}

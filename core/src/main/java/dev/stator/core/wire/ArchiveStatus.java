@@ -1,0 +1,152 @@
+package dev.stator.core.wire;
+
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the archivist tells auto-admin. Windows and folded objects are those of a published
+ * manifest.
+ *
+ * @param epoch of the assignment that this answers
+ * @param token of the assignment that this answers
+ * @param lastError why the last request to the object store failed, or why the epoch is foreign;
+ *     empty if all is well
+ * @param windows one for each table that has a restorable moment, in the order of the tables
+ * @param findings the most recent ones, at most {@link #FINDINGS_MAX}, the oldest first
+ * @param wantedBases the groups that have no whole chain
+ */
+public record ArchiveStatus(
+        long epoch,
+        long token,
+        State state,
+        String lastError,
+        Manifest manifest,
+        List<Window> windows,
+        List<Finding> findings,
+        List<GroupId> wantedBases,
+        Check check) {
+    public static final int FINDINGS_MAX = 100;
+
+    public ArchiveStatus {
+        windows = List.copyOf(windows);
+        findings = List.copyOf(findings);
+        wantedBases = List.copyOf(wantedBases);
+    }
+
+    /** Returns the status of an archivist that knows nothing of the epoch's contents. */
+    public static ArchiveStatus without(long epoch, long token, State state, String lastError) {
+        return new ArchiveStatus(
+                epoch,
+                token,
+                state,
+                lastError,
+                Manifest.NONE,
+                List.of(),
+                List.of(),
+                List.of(),
+                Check.NONE);
+    }
+
+    public Optional<Window> windowOf(TableId table) {
+        return windows.stream().filter(window -> window.table().equals(table)).findFirst();
+    }
+
+    /** Where the archivist stands with its epoch. */
+    public enum State {
+        /** It has not read the epoch's latest manifest yet. */
+        OPENING,
+        /** The epoch has no manifest, or its latest has a known token. */
+        OPEN,
+        /** The latest manifest has an unknown token, or cannot be used. The archivist rests. */
+        FOREIGN
+    }
+
+    /**
+     * The latest manifest.
+     *
+     * @param number zero if the epoch has none
+     * @param storedBytes the size of its layers
+     */
+    public record Manifest(
+            long number, long publishedMillis, long layers, long storedBytes, List<Folded> folded) {
+        public static final Manifest NONE = new Manifest(0, 0, 0, 0, List.of());
+
+        public Manifest {
+            folded = List.copyOf(folded);
+        }
+    }
+
+    /** The log objects of one node that are done with, by run, in the order of its reports. */
+    public record Folded(NodeId node, List<Uploaded> runs) {
+        public Folded {
+            runs = List.copyOf(runs);
+        }
+    }
+
+    /**
+     * The moments to which a table can be restored: from the earliest to the latest, both included,
+     * but for the gaps.
+     */
+    public record Window(TableId table, long earliestMicros, long latestMicros, List<Gap> gaps) {
+        public Window {
+            gaps = List.copyOf(gaps);
+        }
+
+        public boolean contains(long micros) {
+            return earliestMicros <= micros
+                    && micros <= latestMicros
+                    && gaps.stream().noneMatch(gap -> gap.contains(micros));
+        }
+    }
+
+    /**
+     * Moments that cannot be restored.
+     *
+     * @param fromMicros the first of them
+     * @param toMicros the first that can be restored again, or {@link #OPEN} until a base ends it
+     */
+    public record Gap(long fromMicros, long toMicros) {
+        public static final long OPEN = Long.MAX_VALUE;
+
+        public boolean contains(long micros) {
+            return fromMicros <= micros && micros < toMicros;
+        }
+    }
+
+    /**
+     * Something that is wrong with the archive.
+     *
+     * @param group empty where the finding is not about one group
+     * @param detail a sentence for operators that names the object or the LSNs
+     * @param isOpen whether a base that ends it is still wanted
+     */
+    public record Finding(
+            Kind kind, long foundMillis, Optional<GroupId> group, String detail, boolean isOpen) {
+        public enum Kind {
+            /** No replica has uploaded some entries of a group. */
+            HOLE,
+            /** Two replicas have uploaded different entries for one LSN. */
+            COPIES_DIFFER,
+            /** The object store lacks an object. */
+            OBJECT_MISSING,
+            /** An object fails its checks, or does not belong where it lies. */
+            OBJECT_ALTERED,
+            /** The scrub has found that the archive differs from replicas that agree. */
+            CONTRADICTED
+        }
+    }
+
+    /**
+     * The check that reads every object of the manifest.
+     *
+     * @param checkedMillis when the last whole check began, or zero if none has ended
+     * @param demandServed the last demand for a check after which a whole one has run, or zero
+     */
+    public record Check(long checkedMillis, long demandServed) {
+        public static final Check NONE = new Check(0, 0);
+    }
+}
