@@ -8,12 +8,14 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A table's descriptor as an item, which is how the system group keeps it. Readers leave alone what
@@ -295,6 +297,51 @@ public final class TableDescriptorCodec {
         FieldWriter tags = new FieldWriter();
         settings.tags().forEach(tags::string);
         writer.bool("DeletionProtection", settings.deletionProtection()).record("Tags", tags);
+        writeRecovery(writer, settings.recovery());
+        writeRestore(writer, settings.restore());
+    }
+
+    private static void writeRecovery(FieldWriter writer, @Nullable PointInTimeRecovery recovery) {
+        if (recovery != null) {
+            writer.record(
+                    "PointInTimeRecovery",
+                    new FieldWriter()
+                            .number("PeriodDays", recovery.periodDays())
+                            .number("SinceMillis", recovery.sinceMillis()));
+        }
+    }
+
+    private static @Nullable PointInTimeRecovery readRecovery(FieldReader reader) {
+        if (!reader.has("PointInTimeRecovery")) {
+            return null;
+        }
+        FieldReader recovery = reader.record("PointInTimeRecovery");
+        return new PointInTimeRecovery(
+                recovery.integer("PeriodDays"), recovery.number("SinceMillis"));
+    }
+
+    private static void writeRestore(FieldWriter writer, @Nullable Restore restore) {
+        if (restore != null) {
+            writer.record(
+                    "Restore",
+                    new FieldWriter()
+                            .number("SourceId", restore.source().value())
+                            .string("SourceName", restore.sourceName())
+                            .number("AtMillis", restore.atMillis())
+                            .constant("Phase", restore.phase()));
+        }
+    }
+
+    private static @Nullable Restore readRestore(FieldReader reader) {
+        if (!reader.has("Restore")) {
+            return null;
+        }
+        FieldReader restore = reader.record("Restore");
+        return new Restore(
+                new TableId(restore.number("SourceId")),
+                restore.string("SourceName"),
+                restore.number("AtMillis"),
+                restore.constant("Phase", Restore.Phase.class));
     }
 
     private static void writeStream(FieldWriter writer, TableSettings.@Nullable Stream stream) {
@@ -343,7 +390,9 @@ public final class TableDescriptorCodec {
                 readStream(reader),
                 readTimeToLive(reader),
                 reader.bool("DeletionProtection"),
-                tags);
+                tags,
+                readRecovery(reader),
+                readRestore(reader));
     }
 
     private static Encryption readEncryption(FieldReader reader) {

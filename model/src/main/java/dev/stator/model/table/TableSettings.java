@@ -1,15 +1,18 @@
 package dev.stator.model.table;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What can be set for a table and changed later.
  *
  * @param stream null where the table never had a stream
  * @param timeToLive null where it was never set
+ * @param recovery null where point-in-time recovery is disabled
+ * @param restore null unless a restore is filling the table
  */
 public record TableSettings(
         Billing billing,
@@ -17,7 +20,9 @@ public record TableSettings(
         @Nullable Stream stream,
         @Nullable TimeToLive timeToLive,
         boolean deletionProtection,
-        SequencedMap<String, String> tags) {
+        SequencedMap<String, String> tags,
+        @Nullable PointInTimeRecovery recovery,
+        @Nullable Restore restore) {
     public TableSettings {
         tags = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(tags));
     }
@@ -30,7 +35,9 @@ public record TableSettings(
                 null,
                 null,
                 false,
-                new LinkedHashMap<>());
+                new LinkedHashMap<>(),
+                null,
+                null);
     }
 
     /**
@@ -91,26 +98,49 @@ public record TableSettings(
     public record TimeToLive(boolean enabled, String attributeName, long changedAtMillis) {}
 
     public TableSettings withBilling(Billing changed) {
-        return new TableSettings(changed, storage, stream, timeToLive, deletionProtection, tags);
+        return new TableSettings(
+                changed, storage, stream, timeToLive, deletionProtection, tags, recovery, restore);
     }
 
     public TableSettings withStorage(Storage changed) {
-        return new TableSettings(billing, changed, stream, timeToLive, deletionProtection, tags);
+        return new TableSettings(
+                billing, changed, stream, timeToLive, deletionProtection, tags, recovery, restore);
     }
 
     public TableSettings withStream(@Nullable Stream changed) {
-        return new TableSettings(billing, storage, changed, timeToLive, deletionProtection, tags);
+        return new TableSettings(
+                billing, storage, changed, timeToLive, deletionProtection, tags, recovery, restore);
     }
 
     public TableSettings withTimeToLive(@Nullable TimeToLive changed) {
-        return new TableSettings(billing, storage, stream, changed, deletionProtection, tags);
+        return new TableSettings(
+                billing, storage, stream, changed, deletionProtection, tags, recovery, restore);
     }
 
     public TableSettings withDeletionProtection(boolean changed) {
-        return new TableSettings(billing, storage, stream, timeToLive, changed, tags);
+        return new TableSettings(
+                billing, storage, stream, timeToLive, changed, tags, recovery, restore);
     }
 
     public TableSettings withTags(SequencedMap<String, String> changed) {
-        return new TableSettings(billing, storage, stream, timeToLive, deletionProtection, changed);
+        return new TableSettings(
+                billing,
+                storage,
+                stream,
+                timeToLive,
+                deletionProtection,
+                changed,
+                recovery,
+                restore);
+    }
+
+    public TableSettings withRecovery(@Nullable PointInTimeRecovery changed) {
+        return new TableSettings(
+                billing, storage, stream, timeToLive, deletionProtection, tags, changed, restore);
+    }
+
+    public TableSettings withRestore(@Nullable Restore changed) {
+        return new TableSettings(
+                billing, storage, stream, timeToLive, deletionProtection, tags, recovery, changed);
     }
 }

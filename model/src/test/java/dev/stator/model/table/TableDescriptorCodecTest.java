@@ -10,6 +10,9 @@ import dev.stator.model.RandomCases;
 import dev.stator.model.RandomValues;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
 
 class TableDescriptorCodecTest {
     @Test
@@ -154,7 +156,9 @@ class TableDescriptorCodecTest {
                 new TableSettings.Stream(true, StreamViewType.OLD_IMAGE, "2026-11-22T00:00:00.000"),
                 new TableSettings.TimeToLive(true, "expires", 50L),
                 true,
-                tags);
+                tags,
+                null,
+                null);
     }
 
     private static List<PartitionDescriptor> partitions() {

@@ -10,6 +10,7 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
+
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -113,6 +114,9 @@ final class StoredLevels {
     }
 
     private static int ofTable(Item item) {
+        if (item.get("PointInTimeRecovery") != null || item.get("Restore") != null) {
+            return 9;
+        }
         if (item.get("Pages") != null || item.get("Splits") != null) {
             return 6;
         }

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.context;
 
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
@@ -7,6 +8,7 @@ import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
+
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -62,6 +64,11 @@ public interface AdminHost {
     /** Returns the node's spool and archivist; empty if the node has no archive. */
     default Optional<ArchivePort> archive() {
         return Optional.empty();
+    }
+
+    /** Returns the worker that runs the jobs while this auto-admin leads. */
+    default JobWorker jobWorker() {
+        return JobWorker.NONE;
     }
 
     /** Returns how full and how busy this node is. */

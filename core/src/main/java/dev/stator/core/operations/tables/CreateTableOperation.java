@@ -25,6 +25,7 @@ import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.model.table.Throughput;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -168,6 +169,8 @@ public final class CreateTableOperation {
                         .orElse(null),
                 null,
                 options.deletionProtectionEnabled().orElse(false),
-                tags);
+                tags,
+                null,
+                null);
     }
 }

@@ -1,0 +1,17 @@
+package dev.stator.core.jobs;
+
+import dev.stator.model.table.TableId;
+
+/**
+ * What a worker is to do for one job.
+ *
+ * @param id unique in the cluster, and never used again
+ * @param from the job's last checkpoint
+ */
+public record JobOrder(long id, Task task, JobProgress from) {
+    /** The kinds of work. */
+    public sealed interface Task {}
+
+    /** Loads the items that the archive has of the source at a timestamp into the target. */
+    public record Load(TableId source, long atMicros, TableId target) implements Task {}
+}

@@ -1,0 +1,29 @@
+package dev.stator.model.table;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The enabled point-in-time recovery of a table.
+ *
+ * @param periodDays how far back the table can be restored
+ * @param sinceMillis no earlier moment can be restored, whatever the period
+ */
+public record PointInTimeRecovery(int periodDays, long sinceMillis) {
+    public static final int PERIOD_DAYS_MAX = 35;
+
+    public PointInTimeRecovery {
+        if (periodDays < 1 || periodDays > PERIOD_DAYS_MAX) {
+            throw new IllegalArgumentException("a recovery period of " + periodDays + " days");
+        }
+    }
+
+    /** Returns the earliest moment that the setting allows. The archive may begin later. */
+    public long earliestMillis(long nowMillis) {
+        return Math.max(sinceMillis, nowMillis - TimeUnit.DAYS.toMillis(periodDays));
+    }
+
+    /** Returns the setting with another period. A longer one brings no expired moment back. */
+    public PointInTimeRecovery withPeriod(int days, long nowMillis) {
+        return days == periodDays ? this : new PointInTimeRecovery(days, earliestMillis(nowMillis));
+    }
+}

@@ -1,0 +1,35 @@
+package dev.stator.model.table;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The restore that is filling a table. Clients see the table as CREATING for as long as it has one.
+ *
+ * @param source the table whose archive is read; it may have been deleted since
+ * @param atMillis the restored moment. A change with a timestamp in this millisecond is included
+ */
+public record Restore(TableId source, String sourceName, long atMillis, Phase phase) {
+    /** The phases, in their order. */
+    public enum Phase {
+        /** The loader writes the items. The partitions know of no global index. */
+        LOADING,
+        /** All items are there, and the partitions backfill the global indexes. */
+        INDEXING,
+        /** The table is whole, and MemDS is being told so. */
+        OPENING
+    }
+
+    /** Returns the highest timestamp that is restored. */
+    public long atMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(atMillis + 1) - 1;
+    }
+
+    /** Returns whether the table is closed to clients. */
+    public boolean isClosed() {
+        return phase != Phase.OPENING;
+    }
+
+    public Restore in(Phase next) {
+        return new Restore(source, sourceName, atMillis, next);
+    }
+}
