@@ -9,15 +9,17 @@ import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeFlags;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.TypeConversionException;
+
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code stator node}: one node of a cluster of processes. */
 final class NodeCommand implements Callable<Integer> {
@@ -68,6 +70,7 @@ final class NodeCommand implements Callable<Integer> {
                                     + " some of them only.")
                     .build();
     private final ScrubOptions scrub = new ScrubOptions();
+    private final ArchiveOptions archive = new ArchiveOptions();
     private final OptionSpec newZone =
             OptionSpec.builder("--new-zone")
                     .type(boolean.class)
@@ -111,6 +114,7 @@ final class NodeCommand implements Callable<Integer> {
                         .addOption(metricsPort)
                         .addOption(logLevel);
         scrub.addTo(spec);
+        archive.addToNode(spec);
         spec.usageMessage()
                 .header("Runs one node of a cluster of processes.", "")
                 .description(
@@ -135,6 +139,7 @@ final class NodeCommand implements Callable<Integer> {
                         "  tls: {certificate: cert.pem, key: key.pem}   # clients speak HTTPS",
                         "  rpcTls: {certificates: DIR}        # TLS between nodes, see 'stator certificates'",
                         "  metrics: 0.0.0.0:9464              # where Prometheus finds /metrics of each host",
+                        "  archive: s3://bucket/prefix        # for point-in-time restore; or a shared directory",
                         "",
                         "A node may have some roles only, by --role or the key roles of its entry:",
                         "",
@@ -181,8 +186,11 @@ final class NodeCommand implements Callable<Integer> {
                                         Optional.ofNullable(role.<List<NodeRole>>getValue())
                                                 .map(NodeRoles::new),
                                         addsZone));
+        NodeConfig given =
+                read.withScrub(scrub.over(read.scrub()))
+                        .withArchive(archive.over(read.archive()).checkedForNode());
         return ServerRun.run(
-                        () -> launcher.start(read.withScrub(scrub.over(read.scrub()))),
+                        () -> launcher.start(given),
                         server -> Announcement.node(read, server).forEach(console.out()::println),
                         console)
                 .number();

@@ -1,22 +1,20 @@
 package dev.stator.server.cli;
 
 import dev.stator.core.node.port.ScrubLimits;
-import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ScrubSettings;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Function;
-import picocli.CommandLine.ITypeConverter;
+
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.TypeConversionException;
+
+import java.time.Duration;
+import java.util.Optional;
 
 /** The flags of the scrub, for one command. */
 final class ScrubOptions {
     private final OptionSpec period =
             OptionSpec.builder("--scrub-period")
                     .type(Duration.class)
-                    .converters(converter(ScrubSettings::period))
+                    .converters(SharedOptions.converter(ScrubSettings::period))
                     .paramLabel("TIME")
                     .description(
                             "Compare the replicas of each partition once in this time, such as 12h or 7d. Default: 1d.")
@@ -24,21 +22,11 @@ final class ScrubOptions {
     private final OptionSpec rate =
             OptionSpec.builder("--scrub-rate")
                     .type(Integer.class)
-                    .converters(converter(ScrubSettings::rate))
+                    .converters(SharedOptions.converter(ScrubSettings::rate))
                     .paramLabel("MIB")
                     .description(
                             "Compare at most this many MiB a second of the partitions that a node leads. Default: 16.")
                     .build();
-
-    private static <T> ITypeConverter<T> converter(Function<String, T> parse) {
-        return text -> {
-            try {
-                return parse.apply(text);
-            } catch (ConfigException e) {
-                throw new TypeConversionException(e.line());
-            }
-        };
-    }
 
     void addTo(CommandSpec spec) {
         spec.addOption(period).addOption(rate);

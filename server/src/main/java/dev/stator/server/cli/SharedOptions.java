@@ -1,14 +1,19 @@
 package dev.stator.server.cli;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
-import java.util.stream.Stream;
+import dev.stator.server.config.ConfigException;
+
 import org.slf4j.event.Level;
+
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.TypeConversionException;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Options that several commands have. An option belongs to one command, so each call makes a new
@@ -77,5 +82,16 @@ final class SharedOptions {
                                 + defaultLevel
                                 + ".")
                 .build();
+    }
+
+    /** Turns the refusal of a value into that of its flag. */
+    static <T> ITypeConverter<T> converter(Function<String, T> parse) {
+        return text -> {
+            try {
+                return parse.apply(text);
+            } catch (ConfigException e) {
+                throw new TypeConversionException(e.line());
+            }
+        };
     }
 }

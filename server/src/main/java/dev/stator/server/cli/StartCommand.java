@@ -6,11 +6,13 @@ import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code stator start}: the embedded cluster. */
 final class StartCommand implements Callable<Integer> {
@@ -46,6 +48,7 @@ final class StartCommand implements Callable<Integer> {
                                     + ".")
                     .build();
     private final ScrubOptions scrub = new ScrubOptions();
+    private final ArchiveOptions archive = new ArchiveOptions();
     private final OptionSpec inMemory =
             OptionSpec.builder("--in-memory")
                     .type(boolean.class)
@@ -92,6 +95,7 @@ final class StartCommand implements Callable<Integer> {
                         .addOption(metricsPort)
                         .addOption(logLevel);
         scrub.addTo(spec);
+        archive.addToStart(spec);
         spec.usageMessage()
                 .header("Runs a whole cluster in this process.", "")
                 .description(
@@ -103,7 +107,8 @@ final class StartCommand implements Callable<Integer> {
                         "",
                         "Flags win over the configuration file, whose keys are host, port, dataDir,"
                                 + " inMemory,",
-                        "region, tls, metrics, scrubPeriod, scrubRate, and credentials or credentialsFile:",
+                        "region, tls, metrics, scrubPeriod, scrubRate, archive, archiveEndpoint,",
+                        "archiveKeyFile, archiveSpool, archiveSize, and credentials or credentialsFile:",
                         "",
                         "  port: 8000",
                         "  dataDir: /var/lib/stator        # relative paths start at the file's"
@@ -158,6 +163,7 @@ final class StartCommand implements Callable<Integer> {
         EmbeddedConfig read =
                 file.map(ConfigFile::read).orElseGet(ConfigFile::empty).embedded(flags);
         return read.withScrub(scrub.over(read.scrub()))
+                .withArchive(archive.over(read.archive()).checked())
                 .withSeed(
                         Optional.<Path>ofNullable(seed.getValue())
                                 .map(path ->

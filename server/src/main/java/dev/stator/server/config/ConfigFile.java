@@ -3,6 +3,7 @@ package dev.stator.server.config;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeRoles;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -24,9 +25,9 @@ import java.util.Set;
  * The configuration file. One layout serves both commands: {@code stator start} reads {@code host},
  * {@code port}, {@code dataDir} and {@code inMemory}; {@code stator node} reads {@code nodes}, the
  * same on all hosts, {@code featureLevel} and {@code rpcTls}; both read {@code credentials} or
- * {@code credentialsFile}, {@code region}, {@code tls}, {@code metrics}, {@code scrubPeriod} and
- * {@code scrubRate}. A key of the other command is refused like an unknown one, but is told apart
- * in the message.
+ * {@code credentialsFile}, {@code region}, {@code tls}, {@code metrics}, and the keys of the scrub
+ * and the archive. A key of the other command is refused like an unknown one, but is told apart in
+ * the message.
  *
  * <p>Relative paths in the file are taken from the directory that the file is in.
  */
@@ -122,6 +123,7 @@ public final class ConfigFile {
         ClientAccess access = access();
         Optional<Endpoint> metrics = metrics(flags.metricsPort());
         ScrubLimits scrub = scrub();
+        ArchiveSettings archive = archive(top.parsed("archiveSize", ArchiveSettings::mib));
         top.refuseOtherKeys();
         if (dataDir.isPresent() && inMemory.orElse(false)) {
             throw top.refuse("inMemory", "true contradicts dataDir");
@@ -132,7 +134,8 @@ public final class ConfigFile {
                         flags.port().or(() -> port).orElse(EmbeddedFlags.DEFAULT_PORT));
         return new EmbeddedConfig(
                         http, dataLocation(flags, dataDir, inMemory.orElse(false)), access, metrics)
-                .withScrub(scrub);
+                .withScrub(scrub)
+                .withArchive(archive);
     }
 
     private static DataLocation dataLocation(
@@ -184,6 +187,7 @@ public final class ConfigFile {
                 top.integer("featureLevel", FeatureLevel.FIRST, FeatureLevel.HIGHEST);
         Optional<RpcTlsConfig> rpcTls = top.section("rpcTls").map(this::rpcTls);
         ScrubLimits scrub = scrub();
+        ArchiveSettings archive = archive(Optional.empty());
         top.refuseOtherKeys();
         Set<String> zones = new LinkedHashSet<>();
         nodes.forEach(node -> zones.add(node.zone()));
@@ -203,7 +207,8 @@ public final class ConfigFile {
                     rpcTls,
                     flags.whenEmpty(),
                     flags.addsZone(),
-                    scrub);
+                    scrub,
+                    archive);
         } catch (ConfigException e) {
             throw new ConfigException(fileName + ": " + e.line());
         }
@@ -255,6 +260,15 @@ public final class ConfigFile {
                 ScrubLimits.DEFAULT,
                 top.parsed("scrubPeriod", ScrubSettings::period),
                 top.parsed("scrubRate", ScrubSettings::rate));
+    }
+
+    private ArchiveSettings archive(Optional<Integer> sizeMib) {
+        return new ArchiveSettings(
+                top.parsed("archive", text -> ArchiveLocation.parse(text, this::path)),
+                top.parsed("archiveEndpoint", ArchiveSettings::endpoint),
+                top.parsed("archiveKeyFile", this::path),
+                top.parsed("archiveSpool", ArchiveSettings::mib),
+                sizeMib);
     }
 
     /** A port alone is one that only this machine reaches. */

@@ -1,6 +1,7 @@
 package dev.stator.server.config;
 
 import dev.stator.core.node.port.ScrubLimits;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +19,8 @@ public record EmbeddedConfig(
         Optional<Endpoint> metrics,
         Optional<SeedConfig> seed,
         boolean asDynamoDbLocal,
-        ScrubLimits scrub) {
+        ScrubLimits scrub,
+        ArchiveSettings archive) {
     /** The zones of the embedded cluster, one storage node in each. */
     public static final List<String> ZONES = List.of("a", "b", "c");
 
@@ -28,19 +30,34 @@ public record EmbeddedConfig(
 
     public EmbeddedConfig(
             Endpoint http, DataLocation data, ClientAccess access, Optional<Endpoint> metrics) {
-        this(http, data, access, metrics, Optional.empty(), false, ScrubLimits.DEFAULT);
+        this(
+                http,
+                data,
+                access,
+                metrics,
+                Optional.empty(),
+                false,
+                ScrubLimits.DEFAULT,
+                ArchiveSettings.NONE);
     }
 
     /** The same with other tables and items to begin with. */
     public EmbeddedConfig withSeed(Optional<SeedConfig> other) {
-        return new EmbeddedConfig(http, data, access, metrics, other, asDynamoDbLocal, scrub);
+        return new EmbeddedConfig(
+                http, data, access, metrics, other, asDynamoDbLocal, scrub, archive);
     }
 
     public EmbeddedConfig withDynamoDbLocal(boolean as) {
-        return new EmbeddedConfig(http, data, access, metrics, seed, as, scrub);
+        return new EmbeddedConfig(http, data, access, metrics, seed, as, scrub, archive);
     }
 
     public EmbeddedConfig withScrub(ScrubLimits limits) {
-        return new EmbeddedConfig(http, data, access, metrics, seed, asDynamoDbLocal, limits);
+        return new EmbeddedConfig(
+                http, data, access, metrics, seed, asDynamoDbLocal, limits, archive);
+    }
+
+    public EmbeddedConfig withArchive(ArchiveSettings settings) {
+        return new EmbeddedConfig(
+                http, data, access, metrics, seed, asDynamoDbLocal, scrub, settings);
     }
 }

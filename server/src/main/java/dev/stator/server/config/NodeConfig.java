@@ -1,6 +1,7 @@
 package dev.stator.server.config;
 
 import dev.stator.core.node.port.ScrubLimits;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +25,8 @@ public record NodeConfig(
         Optional<RpcTlsConfig> rpcTls,
         EmptyDirectory whenEmpty,
         boolean addsZone,
-        ScrubLimits scrub) {
+        ScrubLimits scrub,
+        ArchiveSettings archive) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -50,12 +52,36 @@ public record NodeConfig(
                 Optional.empty(),
                 EmptyDirectory.FORMS_CLUSTER,
                 false,
-                ScrubLimits.DEFAULT);
+                ScrubLimits.DEFAULT,
+                ArchiveSettings.NONE);
     }
 
     public NodeConfig withScrub(ScrubLimits limits) {
         return new NodeConfig(
-                name, nodes, access, metrics, featureLevel, rpcTls, whenEmpty, addsZone, limits);
+                name,
+                nodes,
+                access,
+                metrics,
+                featureLevel,
+                rpcTls,
+                whenEmpty,
+                addsZone,
+                limits,
+                archive);
+    }
+
+    public NodeConfig withArchive(ArchiveSettings settings) {
+        return new NodeConfig(
+                name,
+                nodes,
+                access,
+                metrics,
+                featureLevel,
+                rpcTls,
+                whenEmpty,
+                addsZone,
+                scrub,
+                settings);
     }
 
     /** The node that this process is. */

@@ -3,6 +3,7 @@ package dev.stator.server.embedded;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
+import dev.stator.server.archive.ProcessArchive;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
@@ -32,8 +33,10 @@ import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
 import dev.stator.storage.store.RocksPartitionStore;
+
 import io.netty.channel.DefaultEventLoop;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -53,6 +56,7 @@ public final class EmbeddedCluster implements RunningServer {
 
     private final MemoryBudget memory;
     private final ZoneDirectories zones;
+    private final ProcessArchive archive;
     private final IndexProgress indexes = new IndexProgress();
     private final LocalTransport transport = new LocalTransport();
     private final SharedClock clock = new SharedClock();
@@ -70,6 +74,7 @@ public final class EmbeddedCluster implements RunningServer {
                 ProcessMemory.budget(
                         EmbeddedConfig.ZONES.size(),
                         config.data() instanceof DataLocation.Directory);
+        this.archive = ProcessArchive.ofEmbedded(config.archive(), config.data(), memory);
         this.zones = new ZoneDirectories(config.data());
         Thread loader =
                 Thread.ofPlatform()
@@ -189,7 +194,8 @@ public final class EmbeddedCluster implements RunningServer {
                 nodeThreads(shards),
                 shards,
                 memory,
-                scrub);
+                scrub,
+                archive);
     }
 
     private void addMetrics(MetricSnapshots.Builder all) {

@@ -6,6 +6,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
+import dev.stator.server.archive.ProcessArchive;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.embedded.SideBySide.Outcome;
 import dev.stator.server.formation.Genesis;
@@ -23,6 +24,10 @@ import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;
 import dev.stator.storage.disk.DiskSpace;
 import dev.stator.storage.identity.RunHistory;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,8 +44,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The nodes of an embedded cluster. If one fails, the others keep running. A node that failed on a
@@ -65,7 +68,8 @@ final class EmbeddedNodes implements AutoCloseable {
             List<? extends LoopHost> threads,
             int shards,
             MemoryBudget memory,
-            ScrubLimits scrub) {}
+            ScrubLimits scrub,
+            ProcessArchive archive) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -176,7 +180,8 @@ final class EmbeddedNodes implements AutoCloseable {
                         Optional.of(shared.indexes()),
                         ClusterNews.NONE,
                         shared.memory(),
-                        shared.scrub());
+                        shared.scrub(),
+                        Optional.of(shared.archive().accessOf(genesis.clusterId())));
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

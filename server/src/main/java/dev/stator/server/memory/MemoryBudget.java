@@ -1,10 +1,13 @@
 package dev.stator.server.memory;
 
 import com.sun.management.OperatingSystemMXBean;
+
 import dev.stator.replication.Limits;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of a process, and what each of its parts may take.
@@ -78,7 +81,27 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
         return share(heapBytes, 3, 256 * MIB);
     }
 
+    /** For what the archivist sorts and merges. One node of a cluster runs it. */
+    public long archivistBytes() {
+        return share(heapBytes, 4, 128 * MIB);
+    }
+
+    /** For what the running restores have read and not yet written. */
+    public long restoreBytes() {
+        return share(heapBytes, 2, 64 * MIB);
+    }
+
+    /** For the objects of the default archive of a process that keeps its data in memory. */
+    public long archiveBytes() {
+        return share(heapBytes, 6, 4096 * MIB);
+    }
+
     // ---- The heap of each node
+
+    /** For the log object that is being uploaded. */
+    public long spoolBytes() {
+        return share(heapBytes / nodes, 2, 16 * MIB);
+    }
 
     /** For the items that were lately written or read. */
     public long itemCacheBytes() {

@@ -12,6 +12,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
+import dev.stator.server.archive.ProcessArchive;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
@@ -51,7 +52,12 @@ import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.transport.Transport;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
+
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -65,8 +71,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs this process as one node of a cluster, as {@code stator node} does. */
 final class NodeProcess implements RunningServer {
@@ -76,6 +80,7 @@ final class NodeProcess implements RunningServer {
     private final int processors;
     private final MemoryBudget memory;
     private final NodeSecurity security;
+    private final Optional<ProcessArchive> archive;
     private final WallClocks clocks;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -108,6 +113,7 @@ final class NodeProcess implements RunningServer {
         this.processors = processors;
         this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
         this.config = config;
+        this.archive = ProcessArchive.ofNode(config.archive());
         this.security = NodeSecurity.start(config);
         parts.push(security);
         try {
@@ -243,7 +249,8 @@ final class NodeProcess implements RunningServer {
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
                                 memory)
                         .with(news)
-                        .with(config.scrub()),
+                        .with(config.scrub())
+                        .withArchive(archive.map(opened -> opened.accessOf(genesis.clusterId()))),
                 files,
                 transport,
                 threads.ofLoops(),

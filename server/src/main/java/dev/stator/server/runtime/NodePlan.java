@@ -4,7 +4,9 @@ import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
+import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.memory.MemoryBudget;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param founders the nodes that the cluster began with, in an order that all nodes share
  * @param shards the same number on all nodes
  * @param indexes shared by all nodes of a cluster that is in one process
+ * @param archive empty in a cluster without the setting
  */
 public record NodePlan(
         String name,
@@ -26,7 +29,8 @@ public record NodePlan(
         Optional<IndexProgress> indexes,
         ClusterNews news,
         MemoryBudget memory,
-        ScrubLimits scrub) {
+        ScrubLimits scrub,
+        Optional<ArchiveAccess> archive) {
 
     public NodePlan {
         founders = List.copyOf(founders);
@@ -51,17 +55,25 @@ public record NodePlan(
                 Optional.empty(),
                 ClusterNews.NONE,
                 memory,
-                ScrubLimits.DEFAULT);
+                ScrubLimits.DEFAULT,
+                Optional.empty());
     }
 
     public NodePlan with(ClusterNews others) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, others, memory, scrub);
+                name, self, founders, shards, timing, caches, indexes, others, memory, scrub,
+                archive);
     }
 
     public NodePlan with(ScrubLimits limits) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, limits);
+                name, self, founders, shards, timing, caches, indexes, news, memory, limits,
+                archive);
+    }
+
+    public NodePlan withArchive(Optional<ArchiveAccess> access) {
+        return new NodePlan(
+                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, access);
     }
 
     /**

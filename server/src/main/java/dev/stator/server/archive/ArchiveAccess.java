@@ -1,0 +1,26 @@
+package dev.stator.server.archive;
+
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.ObjectStore;
+
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/**
+ * What a node needs to write and read its cluster's archive.
+ *
+ * @param isConfigured whether the setting {@code archive} names the store, so that all tables are
+ *     archived. Otherwise this is the default archive of {@code stator start}.
+ * @param settleLagMillis how far a leader's settled time stays behind its clock
+ * @param spoolBytesMax of each node; empty to follow the free disk
+ * @param sizeBytesMax beyond which the archivist shortens windows; {@link Long#MAX_VALUE} for none
+ */
+public record ArchiveAccess(
+        UUID cluster,
+        ObjectStore store,
+        BlockSeal seal,
+        boolean isConfigured,
+        long uploadPeriodMillis,
+        long settleLagMillis,
+        OptionalLong spoolBytesMax,
+        long sizeBytesMax) {}

@@ -1,0 +1,75 @@
+package dev.stator.server.cli;
+
+import dev.stator.server.config.ArchiveLocation;
+import dev.stator.server.config.ArchiveSettings;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The flags of the archive, for one command. */
+final class ArchiveOptions {
+    private final OptionSpec location =
+            OptionSpec.builder("--archive")
+                    .type(ArchiveLocation.class)
+                    .converters(
+                            SharedOptions.converter(text -> ArchiveLocation.parse(text, Path::of)))
+                    .paramLabel("PLACE")
+                    .description(
+                            "Archive every change of every table in this directory, or in s3://BUCKET/PREFIX.")
+                    .build();
+    private final OptionSpec endpoint =
+            OptionSpec.builder("--archive-endpoint")
+                    .type(URI.class)
+                    .converters(SharedOptions.converter(ArchiveSettings::endpoint))
+                    .paramLabel("URL")
+                    .description("Reach the archive's bucket at this address, not at Amazon S3.")
+                    .build();
+    private final OptionSpec keyFile =
+            OptionSpec.builder("--archive-key-file")
+                    .type(Path.class)
+                    .paramLabel("FILE")
+                    .description(
+                            "Encrypt the archive with the first key of this file, as 'openssl rand -hex 32' prints one.")
+                    .build();
+    private final OptionSpec spool =
+            mib(
+                    "--archive-spool",
+                    "Keep at most this many MiB on each node's disk while the archive's store is down. Default: a tenth of the free disk.");
+    private final OptionSpec size =
+            mib(
+                    "--archive-size",
+                    "Without --archive: shorten the restore windows when the archive exceeds this many MiB. Default: 4096 on disk.");
+
+    private static OptionSpec mib(String name, String description) {
+        return OptionSpec.builder(name)
+                .type(Integer.class)
+                .converters(SharedOptions.converter(ArchiveSettings::mib))
+                .paramLabel("MIB")
+                .description(description)
+                .build();
+    }
+
+    void addToNode(CommandSpec spec) {
+        spec.addOption(location).addOption(endpoint).addOption(keyFile).addOption(spool);
+    }
+
+    void addToStart(CommandSpec spec) {
+        addToNode(spec);
+        spec.addOption(size);
+    }
+
+    /** Returns the file's settings with the flags that were given in their place. */
+    ArchiveSettings over(ArchiveSettings ofFile) {
+        return new ArchiveSettings(
+                        Optional.ofNullable(location.getValue()),
+                        Optional.ofNullable(endpoint.getValue()),
+                        Optional.ofNullable(keyFile.getValue()),
+                        Optional.ofNullable(spool.getValue()),
+                        Optional.ofNullable(size.getValue()))
+                .over(ofFile);
+    }
+}
