@@ -30,7 +30,6 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -390,14 +389,14 @@ public final class Partition {
     }
 
     /** Proposes the next state of the scrub. Returns false if the log does not take it now. */
-    public boolean proposeScrub(ScrubState next, LongConsumer committedAt) {
+    public boolean proposeScrub(ScrubState next, Runnable committed) {
         return serving.servesAll()
                 && ownCommands.propose(
                         CommandCodec.encode(new Command.Scrubbed(next)),
                         new OwnCommands.Outcome() {
                             @Override
                             public void committed() {
-                                committedAt.accept(takenLsn);
+                                committed.run();
                             }
                         });
     }

@@ -60,7 +60,8 @@ final class ScrubCodec {
         writer.writeBytes(digest.to());
         writer.writeVarint(digest.bytes());
         writer.writeBytes(digest.ofState());
-        writer.writeBytes(digest.ofRows());
+        writer.writeBytes(digest.ofItems());
+        writer.writeBytes(digest.ofOthers());
         Fields.writeList(
                 writer,
                 digest.rows(),
@@ -100,6 +101,7 @@ final class ScrubCodec {
         return new Digest(
                 reader.readBytes(),
                 reader.readVarint(),
+                reader.readBytes(),
                 reader.readBytes(),
                 reader.readBytes(),
                 Fields.readList(

@@ -27,7 +27,7 @@ public record ScrubFinding(
                             Kind.UNHEALED,
                             Kind.UNDECIDED,
                             Kind.STATE,
-                            Kind.INDEX));
+                            Kind.INDEX, Kind.ARCHIVE, Kind.UNCONFIRMED, Kind.CONTRADICTED));
 
     /** The order is that of rising gravity. */
     public enum Kind {
@@ -37,12 +37,26 @@ public record ScrubFinding(
         WRONG,
         /** Entries of a global index do not follow from the partition's items. */
         INDEX,
+        /** The archive's copy differs from all replicas that were compared. */
+        ARCHIVE,
+        /** Items differ from copies that agree, and the archive could not be asked. */
+        UNCONFIRMED,
         /** Rows differ from copies that agree, and could not be healed. */
         UNHEALED,
         /** The replicas differ in the state that goes with their position. It counts no rows. */
         STATE,
         /** Rows differ, and no value has two copies and more than every other value. */
-        UNDECIDED;
+        UNDECIDED,
+        /** Items differ from copies that agree, and the archive has them as this replica does. */
+        CONTRADICTED;
+
+        /** Returns whether the replicas still differ in rows. */
+        public boolean leavesRowsDifferent() {
+            return switch (this) {
+                case UNCONFIRMED, UNHEALED, UNDECIDED, CONTRADICTED -> true;
+                case UNREADABLE, WRONG, INDEX, ARCHIVE, STATE -> false;
+            };
+        }
 
         /** Returns whether the difference lasts until an operator acts. */
         public boolean isOpen() {

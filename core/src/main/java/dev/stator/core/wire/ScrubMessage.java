@@ -57,9 +57,11 @@ public sealed interface ScrubMessage {
      * @param to the exclusive end of the range
      * @param bytes the size of its keys and values
      * @param ofState the digest of the state that goes with the position
+     * @param ofItems the digest of the items, which are all that the archive has
+     * @param ofOthers the digest of the other rows
      * @param rows empty unless each row was asked for
      */
-    record Digest(Bytes to, long bytes, Bytes ofState, Bytes ofRows, List<RowDigest> rows) {
+    record Digest(Bytes to, long bytes, Bytes ofState, Bytes ofItems, Bytes ofOthers, List<RowDigest> rows) {
         public Digest {
             rows = List.copyOf(rows);
         }

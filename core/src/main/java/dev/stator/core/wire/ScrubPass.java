@@ -23,6 +23,24 @@ public record ScrubPass(
         long bytes,
         Coverage coverage) {
 
+    private static final EnumCode<Archive> ARCHIVES =
+            EnumCode.of(
+                    List.of(Archive.NONE, Archive.COMPARED, Archive.AWAY, Archive.GAP, Archive.DAMAGED));
+
+    /** The part that the archive has in a pass. */
+    public enum Archive {
+        /** The partition is not archived. */
+        NONE,
+        /** It was compared in every range; in a running pass, it has not been left out. */
+        COMPARED,
+        /** The object store did not answer, or the archive did not catch up in time. */
+        AWAY,
+        /** It had no copy of the partition. */
+        GAP,
+        /** An object of its copy was missing or altered. */
+        DAMAGED
+    }
+
     /**
      * How far a pass has come.
      *
@@ -42,8 +60,8 @@ public record ScrubPass(
      * @param missedIndexes the number of global indexes that could not be compared
      */
     public record Coverage(
-            List<NodeId> copies, List<NodeId> missed, int indexes, int missedIndexes) {
-        public static final Coverage NONE = new Coverage(List.of(), List.of(), 0, 0);
+            List<NodeId> copies, List<NodeId> missed, int indexes, int missedIndexes, Archive archive) {
+        public static final Coverage NONE = new Coverage(List.of(), List.of(), 0, 0, Archive.NONE);
 
         /** Bounds each list of members, because a replica's state is small. */
         private static final int NAMED_MAX = 8;
@@ -55,7 +73,7 @@ public record ScrubPass(
 
         /** Returns whether nothing was left out. */
         public boolean isComplete() {
-            return missed.isEmpty() && missedIndexes == 0;
+            return missed.isEmpty() && missedIndexes == 0 && (archive == Archive.NONE || archive == Archive.COMPARED);
         }
 
         /** Returns the coverage after one more range. */
@@ -71,7 +89,11 @@ public record ScrubPass(
                             .filter(node -> !allMissed.contains(node))
                             .limit(NAMED_MAX)
                             .toList();
-            return new Coverage(always, allMissed, indexes, missedIndexes);
+            return new Coverage(always, allMissed, indexes, missedIndexes, archive);
+        }
+
+        public Coverage with(Archive part) {
+            return new Coverage(copies, missed, indexes, missedIndexes, part);
         }
 
         /** Returns the coverage after one more index. */
@@ -80,7 +102,7 @@ public record ScrubPass(
                     copies,
                     missed,
                     indexes + (wasCompared ? 1 : 0),
-                    missedIndexes + (wasCompared ? 0 : 1));
+                    missedIndexes + (wasCompared ? 0 : 1), archive);
         }
     }
 
@@ -112,6 +134,7 @@ public record ScrubPass(
         Fields.writeList(writer, pass.coverage.missed, Fields::writeNode);
         writer.writeVarint(pass.coverage.indexes);
         writer.writeVarint(pass.coverage.missedIndexes);
+        ARCHIVES.write(writer, pass.coverage.archive);
     }
 
     static ScrubPass read(BinaryReader reader) {
@@ -125,6 +148,6 @@ public record ScrubPass(
                         Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
                         Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
                         reader.readVarint32(),
-                        reader.readVarint32()));
+                        reader.readVarint32(), ARCHIVES.read(reader)));
     }
 }

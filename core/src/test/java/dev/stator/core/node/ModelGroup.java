@@ -37,6 +37,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three {@link ModelNode}s with one group, in simulated time. The model is what the committed
@@ -73,6 +74,9 @@ final class ModelGroup {
 
     /** Whether a node that starts from now on has a scrub. */
     boolean scrubs;
+
+    /** The archive of a node that starts from now on. */
+    @Nullable ModelArchive archive;
 
     /** The size of the item cache of a node that starts from now on. */
     long cacheBytes;
@@ -252,11 +256,20 @@ final class ModelGroup {
         committed.putIfAbsent(batch.appliedLsn(), batch);
     }
 
+    long committedLsn() {
+        return committed.lastKey();
+    }
+
+    ModelStore.State modelAt(long lsn) {
+        ModelStore.State model = new ModelStore.State();
+        committed.headMap(lsn, true).values().forEach(model::apply);
+        return model;
+    }
+
     /** Outside its damage the node's store must have the model's rows of its position. */
     void check(ModelNode node) {
         ModelStore.State found = node.store.present;
-        ModelStore.State model = new ModelStore.State();
-        committed.headMap(found.position.appliedLsn(), true).values().forEach(model::apply);
+        ModelStore.State model = modelAt(found.position.appliedLsn());
         List<String> wrong = new ArrayList<>();
         NavigableMap<byte[], byte[]> all = new TreeMap<>(model.rows);
         all.putAll(found.rows);

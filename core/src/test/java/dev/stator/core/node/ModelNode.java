@@ -3,6 +3,7 @@ package dev.stator.core.node;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.node.port.ArchiveCopy;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.ScrubPort;
@@ -302,6 +303,11 @@ final class ModelNode implements ShardPort {
                 evidence.addAll(rows);
             }
             soon(() -> kept.accept(hasRoomForEvidence));
+        }
+
+        @Override
+        public Optional<ArchiveCopy> archive() {
+            return Optional.ofNullable(group.archive).map(archive -> archive.at(ModelNode.this));
         }
 
         @Override

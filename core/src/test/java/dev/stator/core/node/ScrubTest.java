@@ -3,7 +3,6 @@ package dev.stator.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.StoreKey;
-import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ScrubFinding;
@@ -12,54 +11,11 @@ import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubState;
 import dev.stator.model.key.PlacementKey;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Three real shards scrub one group of some ten ranges. */
-class ScrubTest {
-    private final ModelGroup group = new ModelGroup(1, FeatureLevel.HIGHEST);
-
-    /** Starts all nodes with a scrub, and with empty caches. */
-    private void scrub(long periodMillis, long bytesPerSecond) {
-        group.scrubs = true;
-        group.scrubLimits = new ScrubLimits(periodMillis, bytesPerSecond, 2_000);
-        group.nodes.forEach(node -> group.restart(node, 0));
-        group.runFor(1);
-        group.await("a leader", () -> group.leader().isPresent());
-    }
-
-    private ModelNode leader() {
-        group.await("a leader", () -> group.leader().isPresent());
-        return group.leader().orElseThrow();
-    }
-
-    private List<ModelNode> followers() {
-        ModelNode leader = leader();
-        return group.nodes.stream().filter(node -> node != leader).toList();
-    }
-
-    private static byte[] key(int item) {
-        return ModelGroup.items(item, item).from();
-    }
-
-    private static void spoil(ModelNode node, StoreWrite... writes) {
-        node.store.present.write(List.of(writes));
-        node.store.flush();
-    }
-
-    private ScrubState afterNextPass() {
-        long begun = leader().scrubState().lastPass();
-        group.await(
-                "a pass",
-                () ->
-                        leader().scrubState()
-                                .ended()
-                                .filter(pass -> pass.number() > begun)
-                                .isPresent());
-        return leader().scrubState();
-    }
-
+/** The scrub without an archive. */
+class ScrubTest extends ScrubFixture {
     @Test
     void writesRestartsAndLostMessagesRaiseNoAlarm() {
         scrub(500, 1 << 30);

@@ -122,6 +122,7 @@ final class ScrubsCodec {
         writeTexts("Missed", pass.coverage().missed().stream().map(names).sorted().toList(), out);
         out.writeNumberProperty("Indexes", pass.coverage().indexes());
         out.writeNumberProperty("MissedIndexes", pass.coverage().missedIndexes());
+        out.writeStringProperty("Archive", pass.coverage().archive().name());
         out.writeEndObject();
     }
 

@@ -77,6 +77,13 @@ record ScrubbedGroup(Json json) {
         Json last = json.member("LastPass");
         List<String> copies = new ArrayList<>(texts(last, "Copies"));
         List<String> missed = new ArrayList<>(texts(last, "Missed"));
+        switch (last.member("Archive").text()) {
+            case "COMPARED" -> copies.add("archive");
+            case "AWAY" -> missed.add("archive (away or behind)");
+            case "GAP" -> missed.add("archive (gap)");
+            case "DAMAGED" -> missed.add("archive (damaged)");
+            default -> {}
+        }
         addIndexes(number(last, "Indexes"), copies);
         addIndexes(number(last, "MissedIndexes"), missed);
         List<String> parts = new ArrayList<>();
@@ -122,6 +129,15 @@ record ScrubbedGroup(Json json) {
                     case "UNDECIDED" ->
                             "the copies differ in %s, and no value has a majority; nothing was changed"
                                     .formatted(rows);
+                    case "CONTRADICTED" ->
+                            "two against two: %s and the archive differ from the other replicas in %s; nothing was changed"
+                                    .formatted(node, rows);
+                    case "UNCONFIRMED" ->
+                            "%s differs from two other copies in %s, and the archive could not be asked; nothing was changed"
+                                    .formatted(node, rows);
+                    case "ARCHIVE" ->
+                            "the archive differs from the replicas in %s; no replica was changed"
+                                    .formatted(count == 0 ? "a range" : rows);
                     case "STATE" ->
                             "the state of %s differs; nothing was changed"
                                     .formatted(node.isEmpty() ? "the replicas" : node);

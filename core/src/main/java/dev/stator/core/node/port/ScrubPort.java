@@ -4,6 +4,7 @@ import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.replication.GroupId;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What the process provides to the scrub of a shard, under the rules of {@link ShardPort}. */
@@ -23,6 +24,11 @@ public interface ScrubPort {
      * @param kept is told false if there is no room for them, or the disk fails
      */
     void keepEvidence(GroupId group, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept);
+
+    /** Returns empty if the process can have no archive. */
+    default Optional<ArchiveCopy> archive() {
+        return Optional.empty();
+    }
 
     /** Reports the first finding of its kind and replica in a pass that this shard leads. */
     void found(GroupId group, ScrubFinding finding);

@@ -100,7 +100,7 @@ final class Copies {
     void onTick() {
         for (Iterator<Copy> all = copies.values().iterator(); all.hasNext(); ) {
             Copy copy = all.next();
-            if (shard.nowNanos() - copy.askedNanos() >= KEPT_NANOS) {
+            if (copy.unusedNanos() >= KEPT_NANOS) {
                 copy.close();
                 all.remove();
             }

@@ -56,6 +56,9 @@ final class Copy {
     private boolean isClosed;
     private long askedNanos;
 
+    /** Whether the leader has asked for each row, after which it may wait for the archive. */
+    private boolean isListed;
+
     /** The outcome of the healing, for a leader that asks again. */
     private @Nullable HealEnded healing;
 
@@ -74,8 +77,9 @@ final class Copy {
         return lsn;
     }
 
-    long askedNanos() {
-        return askedNanos;
+    /** Returns for how long the leader has not needed this copy; negative while it may. */
+    long unusedNanos() {
+        return shard.nowNanos() - askedNanos - (isListed ? ArchiveQuestion.URGENT_PATIENCE_NANOS : 0);
     }
 
     void open() {
@@ -113,6 +117,7 @@ final class Copy {
 
     void onDigestWanted(Address leader, DigestWanted wanted) {
         askedNanos = shard.nowNanos();
+        isListed |= wanted.ofEachRow();
         if (isBusy) {
             waiting = view == null ? () -> onDigestWanted(leader, wanted) : null;
         } else if (view == null || position.appliedLsn() != lsn) {
@@ -123,7 +128,7 @@ final class Copy {
             for (StoreRange range : StoreKey.allOf(descriptor)) {
                 range.notBelow(wanted.from().unsafeArray()).ifPresent(left::add);
             }
-            digest(leader, wanted, left, new Digester(wanted));
+            digest(leader, wanted, left, new Digester(wanted.bytesMax(), wanted.ofEachRow()));
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.stator.core.node.scrub;
 
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.wire.ScrubMessage.Digest;
-import dev.stator.core.wire.ScrubMessage.DigestWanted;
 import dev.stator.core.wire.ScrubMessage.RowDigest;
 import dev.stator.model.Bytes;
 import java.nio.ByteBuffer;
@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Digests the rows of one range. One thread at a time uses it. */
 final class Digester implements Collector {
@@ -23,7 +24,8 @@ final class Digester implements Collector {
     /** A digest is the start of a SHA-256. */
     private static final int DIGEST_BYTES = 16;
 
-    private final DigestWanted wanted;
+    private final int bytesMax;
+    private final boolean ofEachRow;
     private final MessageDigest sha = sha256();
     private final ByteBuffer lengths = ByteBuffer.allocate(2 * Integer.BYTES);
     private final List<RowDigest> rows = new ArrayList<>();
@@ -31,8 +33,12 @@ final class Digester implements Collector {
     private long listedBytes;
     private byte[] lastKey = {};
 
-    Digester(DigestWanted wanted) {
-        this.wanted = wanted;
+    /** Null while all rows were items, which come first. */
+    private @Nullable Bytes ofItems;
+
+    Digester(int bytesMax, boolean ofEachRow) {
+        this.bytesMax = bytesMax;
+        this.ofEachRow = ofEachRow;
     }
 
     private static MessageDigest sha256() {
@@ -45,10 +51,13 @@ final class Digester implements Collector {
 
     @Override
     public boolean collect(byte[] key, byte[] value) {
+        if (!StoreKey.isItem(key)) {
+            endItems();
+        }
         sha.update(lengths.clear().putInt(key.length).putInt(value.length).array());
         sha.update(key);
         sha.update(value);
-        if (wanted.ofEachRow()) {
+        if (ofEachRow) {
             rows.add(new RowDigest(Bytes.wrap(key), takeDigest()));
             listedBytes += key.length + DIGEST_BYTES;
         }
@@ -57,8 +66,15 @@ final class Digester implements Collector {
         return !isFull();
     }
 
+    private Bytes endItems() {
+        if (ofItems == null) {
+            ofItems = takeDigest();
+        }
+        return ofItems;
+    }
+
     boolean isFull() {
-        return bytes > 0 && (bytes >= wanted.bytesMax() || listedBytes >= LISTED_BYTES_MAX);
+        return bytes > 0 && (bytes >= bytesMax || listedBytes >= LISTED_BYTES_MAX);
     }
 
     private Bytes takeDigest() {
@@ -67,9 +83,10 @@ final class Digester implements Collector {
 
     /** Returns the result, with the digest of the position's state. */
     Digest finish(byte[] state) {
-        Bytes ofRows = takeDigest();
+        Bytes items = endItems();
+        Bytes ofOthers = takeDigest();
         sha.update(state);
         Bytes to = isFull() ? Bytes.wrap(StoreRange.after(lastKey)) : END;
-        return new Digest(to, bytes, takeDigest(), ofRows, rows);
+        return new Digest(to, bytes, takeDigest(), items, ofOthers, rows);
     }
 }

@@ -8,6 +8,8 @@ import dev.stator.core.wire.ScrubMessage;
 import dev.stator.core.wire.ScrubState;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.NodeId;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pass that this shard leads. Each step logs the state of the pass, and then compares one range.
@@ -32,21 +34,27 @@ final class LedPass {
     private final HostedReplica replica;
     private final Ballot ballot;
     private final Progress progress;
+    private final int rangeBytes;
+    private final ArchiveComparison archive;
     private final ReplicaComparison replicas;
     private final IndexComparison indexes;
     private Phase phase = Phase.BETWEEN_STEPS;
     private long commitByNanos;
-    private long loggedLsn;
+
+    /** The last entry of the scrub that the replica has taken. */
+    private @Nullable Step step;
 
     /**
      * @param state must have a running pass
      */
-    LedPass(ShardContext shard, ScrubPort port, HostedReplica replica, ScrubState state) {
+    LedPass(ShardContext shard, ScrubPort port, Witness witness, HostedReplica replica, ScrubState state) {
         this.shard = shard;
         this.replica = replica;
         this.ballot = replica.group().leaderBallot();
         this.progress = new Progress(shard, port, replica.id(), state);
-        this.replicas = new ReplicaComparison(shard, replica, progress, port.limits().rangeBytes());
+        this.rangeBytes = port.limits().rangeBytes();
+        this.archive = new ArchiveComparison(witness, progress);
+        this.replicas = new ReplicaComparison(shard, replica, progress, archive);
         this.indexes = new IndexComparison(shard, replica, progress);
     }
 
@@ -62,7 +70,23 @@ final class LedPass {
                 || !replica.group().leaderBallot().equals(ballot);
     }
 
+    /** Returns whether the next step may begin. */
+    boolean isReady() {
+        return !progress.isPaused() && !archive.holdsBack();
+    }
+
+    /** Compares earlier steps with the archive, also between steps. */
+    void checkClaims() {
+        if (!isOver()) {
+            archive.checkClaims();
+        }
+    }
+
     void beginStep() {
+        archive.steerCursor();
+        if (archive.holdsBack()) {
+            return;
+        }
         if (replica.partition().serves() && replica.partition().knowsRows()) {
             logStep();
         } else {
@@ -71,10 +95,15 @@ final class LedPass {
     }
 
     private void logStep() {
-        boolean ends = progress.cursor().key().equals(Digester.END) && !indexes.moveToNextIndex();
+        boolean isAtEnd = progress.cursor().key().equals(Digester.END);
+        if (isAtEnd) {
+            archive.finish();
+        }
         ScrubState next =
-                ends ? progress.state().end(shard.port().wallClockMillis()) : progress.state();
-        if (replica.partition().proposeScrub(next, lsn -> onCommitted(next, lsn))) {
+                isAtEnd && !indexes.moveToNextIndex()
+                        ? progress.state().end(shard.port().wallClockMillis())
+                        : archive.firstUnchecked().map(progress::stateAt).orElseGet(progress::state);
+        if (replica.partition().proposeScrub(next, () -> onCommitted(next))) {
             phase = Phase.LOGGING;
             commitByNanos = shard.nowNanos() + COMMIT_LEASES * shard.timing().leaseNanos();
         } else {
@@ -82,12 +111,23 @@ final class LedPass {
         }
     }
 
-    private void onCommitted(ScrubState logged, long lsn) {
+    private void onCommitted(ScrubState logged) {
         if (phase != Phase.LOGGING || logged.running().isEmpty()) {
             phase = Phase.OVER;
         } else {
             phase = Phase.LOGGED;
-            loggedLsn = lsn;
+        }
+    }
+
+    /** Called right after a replica of the shard has taken an entry of the scrub. */
+    void onScrubEntry(HostedReplica taker, long lsn) {
+        if (taker.equals(replica)) {
+            step =
+                    new Step(
+                            replica.partition().descriptor(),
+                            replica.partition().changedLsn(),
+                            lsn,
+                            rangeBytes);
         }
     }
 
@@ -97,7 +137,7 @@ final class LedPass {
             phase = Phase.OVER;
         } else if (phase == Phase.LOGGED && progress.cursor().index() == 0) {
             phase = Phase.COMPARING_REPLICAS;
-            replicas.begin(loggedLsn);
+            replicas.begin(Objects.requireNonNull(step));
         } else if (phase == Phase.LOGGED) {
             phase = Phase.COMPARING_INDEX;
             indexes.begin();

@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *                       └──────► the cursor moves on ◄┘
  * </pre>
  *
- * The leader's own replica is asked like any other. If it is the wrong one it hands over, and the
+ * Where there is an archive, it lists each row too, see {@link ArchiveComparison}. The leader's own replica is asked like any other. If it is the wrong one it hands over, and the
  * next leader heals it.
  */
 final class ReplicaComparison {
@@ -53,7 +54,7 @@ final class ReplicaComparison {
     private final ShardContext shard;
     private final HostedReplica replica;
     private final Progress progress;
-    private final int rangeBytes;
+    private final ArchiveComparison archive;
 
     /** The members that this pass asks no more, because they did not answer in time. */
     private final Set<NodeId> lagging = new TreeSet<>();
@@ -61,23 +62,26 @@ final class ReplicaComparison {
     /** The members that this pass has tried to heal in vain. */
     private final Set<NodeId> unhealable = new TreeSet<>();
 
-    private long lsn;
+    private Step step;
     private List<NodeId> members = List.of();
     private List<NodeId> asked = List.of();
     private @Nullable Poll poll;
     private Consumer<Poll> afterPoll = _ -> {};
+    private @Nullable ArchiveQuestion question;
+    private Consumer<Optional<Digest>> afterQuestion = _ -> {};
 
     ReplicaComparison(
-            ShardContext shard, HostedReplica replica, Progress progress, int rangeBytes) {
+            ShardContext shard, HostedReplica replica, Progress progress, ArchiveComparison archive) {
         this.shard = shard;
         this.replica = replica;
         this.progress = progress;
-        this.rangeBytes = rangeBytes;
+        this.archive = archive;
+        this.step = new Step(replica.partition().descriptor(), 0, 0, 0);
     }
 
-    /** Begins a step at the committed entry of this LSN. */
-    void begin(long entryLsn) {
-        lsn = entryLsn;
+    /** Begins a step whose entry is committed. */
+    void begin(Step logged) {
+        step = logged;
         List<Member> all = replica.group().configuration().all();
         members = all.stream().map(Member::node).distinct().toList();
         asked =
@@ -89,7 +93,7 @@ final class ReplicaComparison {
                         .filter(node ->
                                 isSelf(node) || shard.leases().hears(node, shard.nowNanos()))
                         .toList();
-        askForDigests(asked, false);
+        askForDigests(asked, archive.recheckedTo().isPresent());
     }
 
     private boolean isSelf(NodeId node) {
@@ -98,12 +102,19 @@ final class ReplicaComparison {
 
     /** Returns whether the step is over. */
     boolean advance() {
-        while (poll != null && poll.advance()) {
-            Poll over = poll;
-            poll = null;
-            afterPoll.accept(over);
+        while (true) {
+            if (poll != null && poll.advance()) {
+                Poll over = poll;
+                poll = null;
+                afterPoll.accept(over);
+            } else if (question != null && archive.advance(question)) {
+                Optional<Digest> archived = question.digest();
+                question = null;
+                afterQuestion.accept(archived);
+            } else {
+                return poll == null && question == null;
+            }
         }
-        return poll == null;
     }
 
     void onAnswer(NodeId member, ScrubMessage answer) {
@@ -113,14 +124,14 @@ final class ReplicaComparison {
     }
 
     private void ask(
-            Collection<NodeId> some, ScrubMessage question, int leases, Consumer<Poll> then) {
-        poll = new Poll(shard, question, some, leases * shard.timing().leaseNanos());
+            Collection<NodeId> some, ScrubMessage wanted, int leases, Consumer<Poll> then) {
+        poll = new Poll(shard, wanted, some, leases * shard.timing().leaseNanos());
         afterPoll = then;
     }
 
     private void askForDigests(Collection<NodeId> some, boolean ofEachRow) {
         DigestWanted wanted =
-                new DigestWanted(replica.id(), lsn, progress.cursor().key(), rangeBytes, ofEachRow);
+                new DigestWanted(replica.id(), step.lsn(), progress.cursor().key(), step.bytesMax(), ofEachRow);
         ask(some, wanted, DIGEST_LEASES, over -> compare(over, ofEachRow));
     }
 
@@ -144,18 +155,47 @@ final class ReplicaComparison {
                         node -> Objects.requireNonNull(copies.get(node)).ofState())
                 .ifPresent(state ->
                         progress.find(
-                                Kind.STATE, state.wrong().stream().findFirst(), 0, state.key()));
+                                Kind.STATE, state.dissenting().stream().findFirst(), 0, state.key()));
         Bytes to =
                 copies.values().stream()
                         .map(Digest::to)
                         .min(Comparator.naturalOrder())
                         .orElse(Digester.END);
         if (ofEachRow) {
-            settle(Difference.among(copies, to), to);
-        } else if (copies.values().stream().map(Digest::ofRows).distinct().count() > 1) {
+            narrow(copies, lower(to, archive.recheckedTo()));
+        } else if (differ(copies, Digest::ofItems) || differ(copies, Digest::ofOthers)) {
             askForDigests(copies.keySet(), true);
         } else {
+            copies.values().stream()
+                    .findFirst()
+                    .ifPresent(all -> archive.claim(step, progress.cursor().key(), to, all.ofItems()));
             moveTo(to);
+        }
+    }
+
+    private static boolean differ(SortedMap<NodeId, Digest> copies, Function<Digest, Bytes> part) {
+        return copies.values().stream().map(part).distinct().count() > 1;
+    }
+
+    private static Bytes lower(Bytes key, Optional<Bytes> other) {
+        return other.filter(it -> it.compareTo(key) < 0).orElse(key);
+    }
+
+    /** Compares the rows that the replicas have listed, once the archive has listed its own. */
+    private void narrow(SortedMap<NodeId, Digest> copies, Bytes listedTo) {
+        afterQuestion =
+                archived -> {
+                    Bytes to = lower(listedTo, archived.map(Digest::to));
+                    List<Difference> differences = Difference.among(copies, archived, to);
+                    settle(
+                            archived.isEmpty() && archive.isAway()
+                                    ? differences.stream().map(Difference::unconfirmed).toList()
+                                    : differences,
+                            to);
+                };
+        question = archive.askForRows(step, progress.cursor().key(), listedTo).orElse(null);
+        if (question == null) {
+            afterQuestion.accept(Optional.empty());
         }
     }
 
@@ -191,15 +231,21 @@ final class ReplicaComparison {
                 heal(wrong.get(), differences.subList(i, differences.size()));
                 return;
             }
-            if (!difference.isDecided()) {
-                progress.find(Kind.UNDECIDED, Optional.empty(), 1, difference.key());
-            }
-            difference
-                    .wrong()
-                    .forEach(node ->
-                            progress.find(Kind.UNHEALED, Optional.of(node), 1, difference.key()));
+            report(difference);
         }
         moveTo(to);
+    }
+
+    private void report(Difference difference) {
+        Kind kind = difference.kind() == Kind.WRONG ? Kind.UNHEALED : difference.kind();
+        if (kind == Kind.ARCHIVE) {
+            archive.contradict(step, 1, difference.key());
+        } else if (difference.dissenting().isEmpty()) {
+            progress.find(kind, Optional.empty(), 1, difference.key());
+        }
+        difference
+                .dissenting()
+                .forEach(node -> progress.find(kind, Optional.of(node), 1, difference.key()));
     }
 
     private void heal(NodeId wrong, List<Difference> differences) {
@@ -253,6 +299,6 @@ final class ReplicaComparison {
                         .filter(each -> each.wrong().contains(wrong))
                         .map(Difference::key)
                         .toList();
-        return new HealWanted(replica.id(), lsn, source, keys);
+        return new HealWanted(replica.id(), step.lsn(), source, keys);
     }
 }

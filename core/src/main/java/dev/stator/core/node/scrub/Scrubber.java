@@ -9,6 +9,7 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ScrubMessage;
 import dev.stator.core.wire.ScrubOrder;
+import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubReport;
 import dev.stator.core.wire.ScrubState;
 import dev.stator.replication.GroupId;
@@ -50,6 +51,7 @@ public final class Scrubber {
     private final ScrubPort port;
     private final NavigableMap<GroupId, HostedReplica> replicas;
 
+    private final Witness witness;
     private final Copies copies;
     private final SequencedMap<GroupId, LedPass> passes = new LinkedHashMap<>();
     private final SequencedSet<GroupId> due = new LinkedHashSet<>();
@@ -78,6 +80,7 @@ public final class Scrubber {
         this.port = port;
         this.replicas = replicas;
 
+        this.witness = new Witness(shard, port.archive());
         this.copies = new Copies(shard, port, repairs);
         this.nextStepNanos = shard.nowNanos();
         this.nextSearchNanos = shard.nowNanos();
@@ -96,6 +99,9 @@ public final class Scrubber {
     public void onTaken(HostedReplica replica, long lsn, StoreBatch batch) {
         if (replica.partition().changedLsn() != lsn) {
             copies.onScrubEntry(replica);
+            if (stepping != null) {
+                stepping.onScrubEntry(replica, lsn);
+            }
         } else if (stepping != null) {
             stepping.onTaken(replica, batch);
         }
@@ -116,6 +122,9 @@ public final class Scrubber {
 
     /** Goes on with the step under way. It is called between events. */
     public void advance() {
+        if (witness.takeNews()) {
+            passes.values().forEach(LedPass::checkClaims);
+        }
         LedPass pass = stepping;
         if (pass != null && pass.advance()) {
             stepping = null;
@@ -125,12 +134,14 @@ public final class Scrubber {
                             .bytesPerSecond(
                                     pass.progress().state(), shard.port().wallClockMillis());
             nextStepNanos = stepBeganNanos + bytes * SECOND_NANOS / rate;
+            pass.checkClaims();
             beginStep();
         }
     }
 
     public void onTick() {
         copies.onTick();
+        passes.values().forEach(LedPass::checkClaims);
         if (shard.nowNanos() - nextSearchNanos >= 0) {
             long everyMillis =
                     Math.min(
@@ -206,9 +217,7 @@ public final class Scrubber {
 
     private Optional<LedPass> ready(boolean isWanted) {
         return passes.values().stream()
-                .filter(pass ->
-                        !pass.progress().isPaused()
-                                && pass.progress().pass().isWanted() == isWanted)
+                .filter(pass -> pass.isReady() && pass.progress().pass().isWanted() == isWanted)
                 .findFirst();
     }
 
@@ -221,7 +230,7 @@ public final class Scrubber {
                 ScrubState state =
                         present == null ? replica.partition().scrub() : present.progress().state();
                 if (state.lastPass() <= order.getValue()) {
-                    return lead(replica, state.begin(shard.port().wallClockMillis(), true));
+                    return lead(replica, begin(state, true));
                 } else if (present != null) {
                     present.progress().hurry();
                 } else if (state.running().isPresent()) {
@@ -241,14 +250,23 @@ public final class Scrubber {
                         replica,
                         state.running().isPresent()
                                 ? state
-                                : state.begin(shard.port().wallClockMillis(), false));
+                                : begin(state, false));
             }
         }
         return Optional.empty();
     }
 
+    private ScrubState begin(ScrubState state, boolean isWanted) {
+        ScrubState begun = state.begin(shard.port().wallClockMillis(), isWanted);
+        if (port.archive().isEmpty()) {
+            return begun;
+        }
+        ScrubPass pass = begun.running().orElseThrow();
+        return begun.with(pass.covering(pass.coverage().with(ScrubPass.Archive.COMPARED)));
+    }
+
     private Optional<LedPass> lead(HostedReplica replica, ScrubState state) {
-        LedPass pass = new LedPass(shard, port, replica, state);
+        LedPass pass = new LedPass(shard, port, witness, replica, state);
         passes.put(replica.id(), pass);
         return Optional.of(pass);
     }
