@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Programs of others that tests run. */
-final class Installed {
+public final class Installed {
     private static final long COMMAND_SECONDS_MAX = 180;
 
     /** Set where they were installed for the tests, so that none is missing unnoticed. */
@@ -22,7 +22,7 @@ final class Installed {
     record Result(int exitCode, String output) {}
 
     /** Skips the test with the reason where something is missing; where nothing may be, fails. */
-    static void require(boolean there, String missing) {
+    public static void require(boolean there, String missing) {
         if (ALL_REQUIRED) {
             assertThat(there).as(missing).isTrue();
         }

@@ -35,8 +35,8 @@ final class S3Clients {
 
     private S3Clients() {}
 
-    /** Builds a client with the SDK's chains of credentials and regions. */
-    static S3Client ofEnvironment(Optional<URI> configured) {
+    /** Prepares a client with the SDK's chains of credentials and regions. */
+    static S3ClientBuilder ofEnvironment(Optional<URI> configured) {
         Optional<URI> endpoint =
                 configured
                         .or(() -> variable("AWS_ENDPOINT_URL_S3"))
@@ -44,11 +44,11 @@ final class S3Clients {
         S3ClientBuilder builder = builder();
         endpoint.ifPresent(
                 uri -> builder.endpointOverride(uri).forcePathStyle(true).region(localRegion()));
-        return builder.build();
+        return builder;
     }
 
     /** Leaves out the checksums in trailers, which many stores other than Amazon's refuse. */
-    static S3ClientBuilder builder() {
+    private static S3ClientBuilder builder() {
         return S3Client.builder()
                 .httpClientBuilder(
                         UrlConnectionHttpClient.builder()

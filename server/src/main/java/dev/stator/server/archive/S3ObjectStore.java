@@ -8,6 +8,7 @@ import dev.stator.storage.archive.objects.ObjectStore;
 
 import org.jspecify.annotations.Nullable;
 
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -40,7 +41,7 @@ import java.util.function.Supplier;
  * {@code If-None-Match} on PutObject. The first request builds the client, which takes about a
  * second.
  */
-final class S3ObjectStore implements ObjectStore {
+public final class S3ObjectStore implements ObjectStore {
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
     /** A list gives up among so many pages of objects with foreign names. */
@@ -54,14 +55,24 @@ final class S3ObjectStore implements ObjectStore {
     private final Supplier<S3Client> connect;
     private @Nullable S3Client client;
 
-    S3ObjectStore(Bucket bucket, Supplier<S3Client> connect) {
+    private S3ObjectStore(Bucket bucket, Supplier<S3Client> connect) {
         this.bucket = bucket;
         this.connect = connect;
     }
 
     /** Returns the interface, so that a process without a bucket loads no class of the SDK. */
     static ObjectStore of(Bucket bucket, Optional<URI> endpoint) {
-        return new S3ObjectStore(bucket, () -> S3Clients.ofEnvironment(endpoint));
+        return new S3ObjectStore(bucket, () -> S3Clients.ofEnvironment(endpoint).build());
+    }
+
+    /** Returns a store that signs with these credentials, not with those of the environment. */
+    public static ObjectStore of(Bucket bucket, URI endpoint, AwsCredentialsProvider credentials) {
+        return new S3ObjectStore(
+                bucket,
+                () ->
+                        S3Clients.ofEnvironment(Optional.of(endpoint))
+                                .credentialsProvider(credentials)
+                                .build());
     }
 
     @Override

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.formation.Genesis;
 import dev.stator.server.memory.MemoryBudget;
@@ -12,8 +14,10 @@ import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;
-import java.io.IOException;
+
 import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
 
 class EmbeddedNodesTest {
     /** The nodes record the level before they write anything. */
@@ -29,7 +33,11 @@ class EmbeddedNodesTest {
                         LoopThread.forNodesOfOneProcess(2),
                         2,
                         MemoryBudget.ofProcess(3),
-                        ScrubLimits.DEFAULT);
+                        ScrubLimits.DEFAULT,
+                        ProcessArchive.ofEmbedded(
+                                ArchiveSettings.NONE,
+                                new DataLocation.InMemory(),
+                                MemoryBudget.ofProcess(3)));
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

@@ -8,6 +8,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
+import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.Endpoint;
@@ -26,8 +27,17 @@ import dev.stator.server.rpc.RpcServer;
 import dev.stator.server.rpc.RpcTransport;
 import dev.stator.server.rpc.WallClocks;
 import dev.stator.storage.identity.RunHistory;
+
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,12 +48,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class DiskReplacementTest {
@@ -157,7 +161,8 @@ class DiskReplacementTest {
                         Optional.empty(),
                         EmptyDirectory.JOINS_OR_IS_REFILLED,
                         false,
-                        ScrubLimits.DEFAULT);
+                        ScrubLimits.DEFAULT,
+                        ArchiveSettings.NONE);
         return run(config, empty);
     }
 

@@ -1,0 +1,124 @@
+package dev.stator.conformance.crash;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.stator.conformance.clients.Installed;
+import dev.stator.server.archive.S3ObjectStore;
+import dev.stator.server.config.ArchiveLocation;
+import dev.stator.storage.archive.objects.ObjectStore;
+
+import org.jspecify.annotations.Nullable;
+
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A MinIO server with one bucket, on a loopback address. */
+final class Minio implements AutoCloseable {
+    static final String BUCKET = "archive";
+
+    private static final String USER = "stator-test";
+    private static final String PASSWORD = "stator-test-secret";
+
+    /** Give a process the credentials of the server. */
+    static final List<String> JAVA_OPTIONS =
+            List.of(
+                    "-Daws.accessKeyId=" + USER,
+                    "-Daws.secretAccessKey=" + PASSWORD,
+                    "-Daws.region=us-east-1",
+                    "-Daws.disableEc2Metadata=true");
+
+    private final Path program;
+    private final Path directory;
+    private final URI endpoint;
+    private @Nullable Process process;
+
+    /** Starts the server, or skips the test if MinIO is not installed. */
+    Minio(Path directory) throws IOException {
+        Optional<Path> found = find();
+        Installed.require(found.isPresent(), "minio is on the PATH, or MINIO names it");
+        this.program = found.orElseThrow();
+        this.directory = directory;
+        this.endpoint = URI.create("http://127.0.0.1:" + ThreeProcesses.freePort("127.0.0.1"));
+        Files.createDirectories(directory.resolve("data").resolve(BUCKET));
+        start();
+    }
+
+    private static Optional<Path> find() {
+        return Optional.ofNullable(System.getenv("MINIO"))
+                .map(Path::of)
+                .or(() ->
+                        Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
+                                .map(each -> Path.of(each, "minio"))
+                                .filter(Files::isExecutable)
+                                .findFirst());
+    }
+
+    void start() throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(
+                        program.toString(),
+                        "server",
+                        "--quiet",
+                        "--address=" + endpoint.getAuthority(),
+                        "--certs-dir=" + directory.resolve("certs"),
+                        directory.resolve("data").toString());
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "MINIO_ROOT_USER",
+                                USER,
+                                "MINIO_ROOT_PASSWORD",
+                                PASSWORD,
+                                "MINIO_BROWSER",
+                                "off",
+                                "MINIO_UPDATE",
+                                "off"));
+        process =
+                builder.redirectErrorStream(true)
+                        .redirectOutput(directory.resolve("minio.log").toFile())
+                        .start();
+        ObjectStore store = store(BUCKET, "");
+        try {
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> store.list("none", "", 1).isEmpty());
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    URI endpoint() {
+        return endpoint;
+    }
+
+    ObjectStore store(String bucket, String prefix) {
+        return store(bucket, prefix, PASSWORD);
+    }
+
+    ObjectStore store(String bucket, String prefix, String password) {
+        AwsCredentialsProvider credentials =
+                StaticCredentialsProvider.create(AwsBasicCredentials.create(USER, password));
+        return S3ObjectStore.of(new ArchiveLocation.Bucket(bucket, prefix), endpoint, credentials);
+    }
+
+    /** Kills the server. It can be started again. */
+    @Override
+    public void close() {
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}

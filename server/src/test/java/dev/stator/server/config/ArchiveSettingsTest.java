@@ -1,0 +1,76 @@
+package dev.stator.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+class ArchiveSettingsTest {
+    @TempDir private Path directory;
+
+    private static ArchiveSettings read(String text) {
+        return ConfigFile.parse(text, Path.of("/etc/stator/stator.yaml"))
+                .embedded(EmbeddedFlags.NONE)
+                .archive();
+    }
+
+    @Test
+    void theArchiveIsADirectoryBesideTheFileOrABucket() {
+        assertThat(read("archive: ../old").location())
+                .contains(new ArchiveLocation.Directory(Path.of("/etc/old")));
+        assertThat(read("archive: s3://my.bucket").location())
+                .contains(new ArchiveLocation.Bucket("my.bucket", ""));
+        assertThat(read("archive: s3://bucket/a/b/").location())
+                .contains(new ArchiveLocation.Bucket("bucket", "a/b/"));
+    }
+
+    @Test
+    void flagsWinOneByOne() {
+        assertThat(read("archive: a").over(read("{archive: b, archiveSpool: 64}")))
+                .isEqualTo(read("{archive: a, archiveSpool: 64}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "archive: gs://bucket|neither a directory nor s3://",
+                "archive: s3:/bucket|neither a directory nor s3://",
+                "archive: s3://Bucket|a bucket's name",
+                "archive: s3://bucket/a//b|not a prefix",
+                "archive: s3://bucket/../b|not a prefix",
+                "archiveEndpoint: localhost:9000|not a URL",
+                "archiveEndpoint: http://a:b@localhost|must hold no credentials",
+                "archiveEndpoint: http://localhost|needs an archive of the form s3://",
+                "archiveSpool: 1|not a number of MiB from 16",
+                "archiveSize: 1g|not a number of MiB",
+                "{archive: a, archiveSize: 64}|default archive only",
+                "archiveKeyFile: key|need the key archive"
+            })
+    void aSettingThatCannotWorkIsRefused(String text, String cause) {
+        assertThatThrownBy(() -> read(text).checkedForNode())
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(cause);
+    }
+
+    @Test
+    void aKeyFileHasAKeyOnEachLineAndIsNeverQuoted() throws IOException {
+        Path file = directory.resolve("key");
+        Files.writeString(file, "# new\n" + "aB".repeat(32) + "\r\n\n" + "01".repeat(32));
+        assertThat(ArchiveKeyFile.read(file)).hasSize(2);
+
+        Files.writeString(file, "\nhunter2");
+        assertThatThrownBy(() -> ArchiveKeyFile.read(file))
+                .hasMessageContainingAll("key:2", "openssl rand -hex 32")
+                .hasMessageNotContaining("hunter2");
+        Files.writeString(file, "# none");
+        assertThatThrownBy(() -> ArchiveKeyFile.read(file)).hasMessageContaining("holds no key");
+    }
+}
