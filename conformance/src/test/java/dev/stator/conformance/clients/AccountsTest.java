@@ -174,6 +174,7 @@ class AccountsTest {
                     ListGroups     | {}                            | "Groups":[
                     ListPartitions | {}                            | "Partitions":[
                     ListScrubs     | {}                            | "Overdue":false
+                    DescribeArchive | {}                           | "Findings":[
                     ListEvents     | {}                            | "Events":[
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'

@@ -1,5 +1,7 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.wire.ArchiveMessage.OrderSpool;
+import dev.stator.core.autoadmin.archive.SpoolReporter;
 import dev.stator.core.autoadmin.context.AdminClock;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminHost;
@@ -63,6 +65,7 @@ public final class AutoAdmin {
     private final AdminClock clock = new AdminClock();
     private final AdminContext.Surroundings surroundings;
     private final Tenure.Lasting lasting;
+    private final SpoolReporter spool;
     private final Consumer<Envelope> send;
     private @Nullable Tenure tenure;
 
@@ -80,6 +83,7 @@ public final class AutoAdmin {
             AdminHost host) {
         this.self = self;
         this.send = send;
+        this.spool = new SpoolReporter(host);
         this.surroundings =
                 new AdminContext.Surroundings(
                         self,
@@ -157,6 +161,9 @@ public final class AutoAdmin {
                                     self,
                                     envelope.from(),
                                     new UsageTold(callId, surroundings.host().usage())));
+            case OrderSpool order ->
+                    spool.take(envelope.from().node(), order)
+                            .ifPresent(told -> send.accept(new Envelope(self, envelope.from(), told)));
             case Message other when other.isFor(Address.Role.ADMIN) -> {
                 if (tenure != null) {
                     tenure.receive(envelope);

@@ -1,5 +1,7 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.wire.ArchiveMessage.SpoolReported;
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
 import dev.stator.core.autoadmin.cleanup.Reconciler;
@@ -54,6 +56,7 @@ final class Tenure {
     private final SplitCoordinator splits;
     private final Relocation relocation;
     private final NodeAdmin nodes;
+    private final ArchiveAdmin archive;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
 
@@ -63,6 +66,7 @@ final class Tenure {
         agenda.begin(surroundings.clock().nowNanos());
         context = new AdminContext(surroundings, term, agenda, new Changes());
         leaderChanges = lasting.leaderChanges();
+        archive = new ArchiveAdmin(context, term);
         tables = new TableAdmin(context, lasting.answers(), lasting.namedKeys());
         streams = new StreamAdmin(context);
         splits = new SplitCoordinator(context);
@@ -79,12 +83,14 @@ final class Tenure {
     private final class Changes implements AdminContext.Listener {
         @Override
         public void changed(TableRecord record) {
+            archive.changed(record);
             splits.changed(record);
             tables.changed(record);
         }
 
         @Override
         public void removed(TableId table) {
+            archive.removed(table);
             tables.removed(table);
         }
 
@@ -124,6 +130,7 @@ final class Tenure {
         nodes.raiseLevelIfOffered();
         streams.advance();
         context.usage().tick();
+        archive.tick();
         splits.advance();
         relocation.advance();
         leaderChanges.tell(context);
@@ -144,6 +151,7 @@ final class Tenure {
             case AdminRequest.DescribeStreamShards describe -> streams.describe(describe, reply);
             case AdminRequest.ListStreams list -> streams.list(list, reply);
             case AdminRequest.AboutStreamResource about -> streams.request(about, reply);
+            case AdminRequest.DescribeArchive describe -> archive.describe(describe, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
         }
     }
@@ -155,6 +163,7 @@ final class Tenure {
             case PartitionAnswer(long callId, var response) ->
                     context.partition().answered(callId, response);
             case UsageTold answer -> context.usage().told(from, answer);
+            case SpoolReported told -> archive.reported(from, told);
             case TablesTaken answer -> {
                 context.feed().taken(from, answer);
                 tables.advance();
@@ -236,5 +245,6 @@ final class Tenure {
     /** Ends the tenure, and answers the clients whose tasks are unfinished. */
     void end() {
         context.tasks().abandon();
+        archive.end();
     }
 }

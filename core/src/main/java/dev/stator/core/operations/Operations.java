@@ -1,5 +1,6 @@
 package dev.stator.core.operations;
 
+import dev.stator.core.operations.api.DescribeArchiveRequest;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
@@ -120,6 +121,7 @@ public final class Operations {
             case ListPartitionsRequest list -> NodeOperations.list(list, context);
             case ListScrubsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);
+            case DescribeArchiveRequest describe -> NodeOperations.describe(describe, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);
             case DrainNodeRequest drain -> NodeOperations.drain(drain, context);
             case ReplaceNodeRequest replace -> NodeOperations.replace(replace, context);

@@ -46,6 +46,7 @@ final class AdminCodec {
     private static final int DESCRIBE_REPLICAS = 25;
     private static final int NOTE_EVENT = 26;
     private static final int DESCRIBE_SCRUBS = 27;
+    private static final int DESCRIBE_ARCHIVE = 32;
 
     private static final int CHANGE_CAPACITY = 1;
     private static final int CHANGE_DELETION_PROTECTION = 2;
@@ -81,6 +82,7 @@ final class AdminCodec {
     private static final int REPLICA_COUNTS = 18;
     private static final int REPLICAS = 19;
     private static final int SCRUBS = 20;
+    private static final int ARCHIVE = 25;
 
     private static final EnumCode<BillingMode> BILLING_MODES =
             EnumCode.of(List.of(BillingMode.PROVISIONED, BillingMode.PAY_PER_REQUEST));
@@ -119,6 +121,10 @@ final class AdminCodec {
                 writer.writeByte(policy.isPresent() ? CREATE_TABLE_WITH_POLICY : CREATE_TABLE);
                 Fields.writeTable(writer, table);
                 policy.ifPresent(writer::writeString);
+            }
+            case AdminRequest.DescribeArchive(boolean checksObjects) -> {
+                writer.writeByte(DESCRIBE_ARCHIVE);
+                writer.writeBoolean(checksObjects);
             }
             case AdminRequest.DescribePolicy(var accountId, var tableName) -> {
                 writer.writeByte(DESCRIBE_POLICY);
@@ -287,6 +293,7 @@ final class AdminCodec {
             case LIST_GROUPS ->
                     new AdminRequest.ListGroups(reader.readVarint(), reader.readVarint32());
             case LIST_PARTITIONS -> new AdminRequest.ListPartitions(reader.readVarint());
+            case DESCRIBE_ARCHIVE -> new AdminRequest.DescribeArchive(reader.readBoolean());
             case LIST_EVENTS -> new AdminRequest.ListEvents();
             case DRAIN_NODE ->
                     new AdminRequest.DrainNode(reader.readString(), reader.readBoolean());
@@ -519,6 +526,7 @@ final class AdminCodec {
                 Fields.writeList(writer, events, NodeFields::write);
             }
             case AdminResponse.ReplicaCounts counts -> writeCounts(writer, counts);
+            case AdminResponse.Archive(var archive) -> writeArchive(writer, archive);
             case AdminResponse.Scrubs scrubs -> writeScrubs(writer, scrubs);
             case AdminResponse.Replicas(var replicas) -> writeReplicas(writer, replicas);
             case AdminResponse.NodeAdded(var nodes) -> {
@@ -626,6 +634,7 @@ final class AdminCodec {
                     new AdminResponse.Events(
                             Fields.readList(
                                     reader, NodeFields.EVENT_BYTES_MIN, NodeFields::readEvent));
+            case ARCHIVE -> new AdminResponse.Archive(ArchiveListingCodec.read(reader));
             case NODE_ADDED -> new AdminResponse.NodeAdded(NodeFields.readNodes(reader));
             case REPLICA_COUNTS ->
                     new AdminResponse.ReplicaCounts(
@@ -648,6 +657,11 @@ final class AdminCodec {
     private static void writeReplicas(BinaryWriter writer, List<ReplicaReport> replicas) {
         writer.writeByte(REPLICAS);
         Fields.writeList(writer, replicas, ReplicaReport::write);
+    }
+
+    private static void writeArchive(BinaryWriter writer, ArchiveListing archive) {
+        writer.writeByte(ARCHIVE);
+        ArchiveListingCodec.write(writer, archive);
     }
 
     private static void writeScrubs(BinaryWriter writer, AdminResponse.Scrubs scrubs) {

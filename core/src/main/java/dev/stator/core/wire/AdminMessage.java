@@ -117,6 +117,13 @@ public sealed interface AdminMessage extends Message {
             }
         }
 
+        /**
+         * Asks for the state of the archive.
+         *
+         * @param checksObjects whether the archivist is to begin reading all objects now
+         */
+        record DescribeArchive(boolean checksObjects) implements AdminRequest, ReadOnly {}
+
         /** Marks a request that changes nothing, so a router may retry it whatever its outcome. */
         interface ReadOnly {}
 
@@ -369,6 +376,8 @@ public sealed interface AdminMessage extends Message {
                 replicas = List.copyOf(replicas);
             }
         }
+
+        record Archive(ArchiveListing archive) implements AdminResponse {}
 
         /** The node belongs to the cluster, which has these. */
         record NodeAdded(NodeList nodes) implements AdminResponse {}

@@ -8,7 +8,7 @@ import java.util.List;
  * What auto-admin wants of one storage node's spool. It repeats the orders about once a second, and
  * each replaces the one before. A node keeps the choice of tables across its restarts.
  *
- * @param epoch the epoch that readers of the archive use, or zero while there is none
+ * @param epoch the epoch that readers of the archive use, or zero while none is confirmed
  * @param spoolsAll whether every table is archived, whatever {@code tables} says
  * @param tables the archived tables, in order; the system group's table is {@link TableId#NONE}
  * @param bases the bases that this node is to take; one that is no longer named may be given up

@@ -55,6 +55,11 @@ public record ArchiveStatus(
         return windows.stream().filter(window -> window.table().equals(table)).findFirst();
     }
 
+    public ArchiveStatus withoutWindows() {
+        return new ArchiveStatus(
+                epoch, token, state, lastError, manifest, List.of(), findings, wantedBases, check);
+    }
+
     /** Where the archivist stands with its epoch. */
     public enum State {
         /** It has not read the epoch's latest manifest yet. */
@@ -77,6 +82,47 @@ public record ArchiveStatus(
 
         public Manifest {
             folded = List.copyOf(folded);
+        }
+
+        private List<Uploaded> runsOf(NodeId node) {
+            return folded.stream()
+                    .filter(each -> each.node().equals(node))
+                    .findFirst()
+                    .map(Folded::runs)
+                    .orElse(List.of());
+        }
+
+        /** Returns whether the last of these log objects of a node is done with. */
+        public boolean hasFolded(NodeId node, List<Uploaded> uploads) {
+            List<Uploaded> runs = runsOf(node);
+            return uploads.reversed().stream()
+                    .filter(last -> last.sequence() > 0)
+                    .limit(1)
+                    .allMatch(last -> sequenceOf(last.run(), runs).orElse(0L) >= last.sequence());
+        }
+
+        /**
+         * Returns whether a node has gone on beyond what a report of it says: in a run that the
+         * report names, or in the run after one. A report that knows none of the runs proves
+         * nothing, since an empty directory may have taken the node's place.
+         */
+        public boolean isAheadOf(NodeId node, List<Uploaded> reported) {
+            boolean knowsEarlier = false;
+            for (Uploaded run : runsOf(node)) {
+                Optional<Long> sequence = sequenceOf(run.run(), reported);
+                if (run.sequence() > sequence.orElse(knowsEarlier ? 0 : Long.MAX_VALUE)) {
+                    return true;
+                }
+                knowsEarlier |= sequence.isPresent();
+            }
+            return false;
+        }
+
+        private static Optional<Long> sequenceOf(long run, List<Uploaded> runs) {
+            return runs.stream()
+                    .filter(each -> each.run() == run)
+                    .findFirst()
+                    .map(Uploaded::sequence);
         }
     }
 

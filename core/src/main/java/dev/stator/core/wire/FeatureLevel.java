@@ -26,7 +26,7 @@ import java.util.List;
  *     announce
  * 8   change records that are read from the log, repairs of indexes
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
- *     repairs of damaged replicas in place, the scrub
+ *     repairs of damaged replicas in place, the scrub, the archive
  * </pre>
  *
  * <p>Only levels 1 and 8 have been released below the highest. The level rises by one with each
@@ -99,6 +99,9 @@ public final class FeatureLevel {
     /** Leaders log the state of their scrub, and members compare their rows. */
     public static final int SCRUB = 9;
 
+    /** Nodes spool for the archive, and auto-admin gives them orders. */
+    public static final int ARCHIVE = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 
@@ -126,6 +129,11 @@ public final class FeatureLevel {
             new ApiError.Validation(
                     "Partitions cannot be listed before all nodes of the cluster run a version of Stator"
                             + " that splits them");
+
+    public static final ApiError NO_ARCHIVE_YET =
+            new ApiError.Validation(
+                    "The archive is not available before all nodes of the cluster run a version of"
+                            + " Stator that has it");
 
     /** The answer in the place of a node that cannot be asked for its replicas. */
     public static final AdminResponse NO_HEALTH_YET =
@@ -184,6 +192,7 @@ public final class FeatureLevel {
             case AdminRequest.AboutStreamResource _ ->
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
             case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
+            case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);

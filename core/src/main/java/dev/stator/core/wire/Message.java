@@ -26,6 +26,7 @@ public sealed interface Message
                 IndexMessage,
                 MembershipMessage,
                 SplitMessage,
+                ArchiveMessage,
                 MetadataMessage,
                 AdminMessage {
 
@@ -86,6 +87,7 @@ public sealed interface Message
                     MetadataMessage.ProgressTold _,
                     MetadataMessage.AskUsage _,
                     MetadataMessage.UsageTold _,
+                    ArchiveMessage _,
                     AdminMessage.AdminCall _ ->
                     role == Address.Role.ADMIN;
         };

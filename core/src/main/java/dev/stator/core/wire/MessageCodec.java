@@ -51,6 +51,7 @@ public final class MessageCodec {
     private static final int DISK_FULL = 19;
     private static final int PARTITION_CALL_WITH_DEADLINE = 40;
     private static final int SCRUB = 41;
+    private static final int ARCHIVE = 42;
 
     private static final EnumCode<Address.Role> ROLES =
             EnumCode.of(
@@ -160,6 +161,10 @@ public final class MessageCodec {
                 writer.writeByte(SCRUB);
                 ScrubCodec.write(writer, scrub);
             }
+            case ArchiveMessage archive -> {
+                writer.writeByte(ARCHIVE);
+                ArchiveCodec.write(writer, archive);
+            }
             case IndexMessage index -> {
                 writer.writeByte(INDEX);
                 IndexCodec.write(writer, index);
@@ -255,6 +260,7 @@ public final class MessageCodec {
             case ADMIN -> AdminCodec.read(reader);
             case INDEX -> IndexCodec.read(reader);
             case SCRUB -> new Message.Scrub(ScrubCodec.read(reader));
+            case ARCHIVE -> ArchiveCodec.read(reader);
             case SPLIT -> SplitCodec.read(reader);
             case MEMBERSHIP -> MembershipCodec.read(reader);
             default -> throw Fields.unknown("kind of message", kind);

@@ -65,6 +65,7 @@ final class MessageLevels {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     SPLITS;
+            case ArchiveMessage.OrderSpool _, ArchiveMessage.SpoolReported _ -> FeatureLevel.ARCHIVE;
             case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };
@@ -233,6 +234,7 @@ final class MessageLevels {
                     AdminRequest.DescribeReplicas _,
                     AdminRequest.NoteEvent _ ->
                     HEALTH;
+            case AdminRequest.DescribeArchive _ -> FeatureLevel.ARCHIVE;
             case AdminRequest.DescribeScrubs _ -> FeatureLevel.SCRUB;
         };
     }
@@ -270,6 +272,7 @@ final class MessageLevels {
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;
+            case AdminResponse.Archive _ -> FeatureLevel.ARCHIVE;
             case AdminResponse.Scrubs _ -> FeatureLevel.SCRUB;
         };
     }

@@ -511,7 +511,7 @@ final class FakeCluster {
                         new AdminResponse.Table(existing(name).descriptor, TableContents.NONE);
                 case AdminRequest.DeleteTable(String account, String name) -> delete(name);
                 case AdminRequest.AboutStreamResource _ -> FeatureLevel.answerOfOlder(request);
-                case AdminRequest.AboutNodes _ -> new AdminResponse.Nodes(List.of());
+                case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ -> new AdminResponse.Nodes(List.of());
                 case AdminRequest.UpdateTable(String account, String name, var change) -> {
                     Table table = existing(name);
                     TableDescriptor changing =

@@ -33,6 +33,7 @@ class FeatureLevelTest {
                     "Bundle AskLog LogTold ListEntries EntriesListed",
                     "CountReplicas DescribeReplicas NoteEvent ReplicaCounts AdminResponse.Replicas"
                             + " DigestWanted DigestFound NoDigest HealWanted HealEnded FindEntries DescribeScrubs AdminResponse.Scrubs"
+                            + " OrderSpool SpoolReported DescribeArchive AdminResponse.Archive"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {

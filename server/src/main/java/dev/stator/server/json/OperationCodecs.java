@@ -1,5 +1,6 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
@@ -80,6 +81,7 @@ final class OperationCodecs {
                 GroupsCodec::readEvents,
                 EventsResponse.class,
                 GroupsCodec::write);
+        add(Operation.DESCRIBE_ARCHIVE, ArchiveCodec::read, ArchiveResponse.class, ArchiveCodec::write);
         add(Operation.DRAIN_NODE, NodesCodec::readDrain, NodesResponse.class, NodesCodec::write);
         add(Operation.REMOVE_NODE, NodesCodec::readRemove, NodesResponse.class, NodesCodec::write);
         add(

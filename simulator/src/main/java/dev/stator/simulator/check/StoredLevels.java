@@ -108,6 +108,7 @@ final class StoredLevels {
             case "dropped" -> OptionalInt.of(Math.max(2, ofTable(item)));
             case "nodes" -> OptionalInt.of(3);
             case "events" -> OptionalInt.of(4);
+            case "archive" -> OptionalInt.of(9);
             case "part" -> OptionalInt.of(6);
             default -> OptionalInt.empty();
         };

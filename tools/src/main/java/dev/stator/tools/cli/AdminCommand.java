@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.report.ArchiveTable;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.EventLines;
@@ -49,6 +50,7 @@ final class AdminCommand {
                         .addSubcommand("tables", new Tables().commandLine())
                         .addSubcommand("partitions", new Partitions().commandLine())
                         .addSubcommand("scrub", new Scrub().commandLine())
+                        .addSubcommand("archive", new Archive().commandLine())
                         .addSubcommand("events", new Events().commandLine())
                         .addSubcommand("drain", new Drain("drain", true).commandLine())
                         .addSubcommand("undrain", new Drain("undrain", false).commandLine())
@@ -307,6 +309,27 @@ final class AdminCommand {
                 throw new AdminClient.RefusedCallException("there is no table '" + name + "'");
             }
             return all;
+        }
+    }
+
+    private final class Archive extends Question {
+        Archive() {
+            super("archive", "Shows the archive: each table's window and gaps, each node's spool, and the findings.");
+        }
+
+        @Override
+        String operation() {
+            return "DescribeArchive";
+        }
+
+        @Override
+        String body() {
+            return "{}";
+        }
+
+        @Override
+        String forPeople(String answer) {
+            return ArchiveTable.of(answer);
         }
     }
 

@@ -171,7 +171,7 @@ record ScrubbedGroup(Json json) {
         return object.member(member).list().stream().map(Json::text).toList();
     }
 
-    private static long number(Json object, String member) {
+    static long number(Json object, String member) {
         String text = object.member(member).text();
         return text.isEmpty() ? 0 : Long.parseLong(text);
     }

@@ -36,6 +36,7 @@ public final class ClusterRecords {
     private final SystemRecord<ClusterLevel> level;
     private final SystemRecord<NodeList> nodes;
     private final SystemRecord<EventList> events;
+    private final SystemRecord<EpochRecord> epoch;
 
     /** The stored counters, which are ahead of {@link #counters} by the reserved identifiers. */
     private final SystemRecord<Counters> reserved;
@@ -66,6 +67,7 @@ public final class ClusterRecords {
         level = new SystemRecord<>(SystemItems.LEVEL_FORMAT, partition, writer);
         nodes = new SystemRecord<>(SystemItems.nodesFormat(founders), partition, writer);
         events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
+        epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
         reserved = new SystemRecord<>(SystemItems.COUNTERS_FORMAT, partition, writer);
     }
 
@@ -92,6 +94,11 @@ public final class ClusterRecords {
 
     public EventList events() {
         return events.value();
+    }
+
+    /** Returns the archive's epoch as {@link #loadEpoch} has read it, or a write has left it. */
+    public EpochRecord epoch() {
+        return epoch.value();
     }
 
     /** Returns the next identifiers to allocate. */
@@ -173,6 +180,11 @@ public final class ClusterRecords {
                         });
     }
 
+    /** Reads the archive's epoch, which only a node with an archive needs. */
+    public void loadEpoch(Runnable then) {
+        epoch.load(then);
+    }
+
     /** Reads in parallel, because a new tenure serves nothing until all records are read. */
     private static void loadAtOnce(List<SystemRecord<?>> records, Runnable then) {
         int[] left = {records.size()};
@@ -223,6 +235,10 @@ public final class ClusterRecords {
 
     public void replace(EventList before, EventList after, Consumer<Commit> then) {
         events.replace(before, after, then);
+    }
+
+    public void replace(EpochRecord before, EpochRecord after, Consumer<Commit> then) {
+        epoch.replace(before, after, then);
     }
 
     public void raise(ClusterLevel higher, Consumer<Commit> then) {

@@ -52,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  * pk "nodes"    sk "cluster"           Nodes (NodeItems), RecordVersion, WriteId; no item while
  *                                      the nodes are the founders
  * pk "events"   sk "cluster"           Events (EventList), RecordVersion, WriteId
+ * pk "archive"  sk "epoch"             Epoch, SinceMillis, Cause, Tokens (EpochRecord),
+ *                                      RecordVersion, WriteId; from level 9 on
  * pk "counter"  sk "ids"               NextTable, NextGroup, RecordVersion, WriteId
  * </pre>
  *
@@ -75,8 +77,8 @@ public final class SystemItems {
     private static final AttributeValue.S IDS = new AttributeValue.S("ids");
     private static final String TABLE_ID = "TableId";
     private static final String TABLE_NAME = "TableName";
-    private static final String RECORD_VERSION = "RecordVersion";
-    private static final String WRITE_ID = "WriteId";
+    static final String RECORD_VERSION = "RecordVersion";
+    static final String WRITE_ID = "WriteId";
     private static final String UNHOSTED = "Unhosted";
     private static final String GROUP = "Group";
     static final String NODE = "Node";
@@ -379,7 +381,7 @@ public final class SystemItems {
     }
 
     /** Returns the condition that an item has this version; zero stands for no item. */
-    private static Condition hasVersion(long version) {
+    static Condition hasVersion(long version) {
         return version == 0 ? ABSENT : equal(RECORD_VERSION, version);
     }
 
@@ -425,7 +427,7 @@ public final class SystemItems {
         return number(name, value);
     }
 
-    private static long number(String name, AttributeValue value) {
+    static long number(String name, AttributeValue value) {
         if (value instanceof AttributeValue.N(DecimalNumber number)) {
             return number.value().longValueExact();
         }

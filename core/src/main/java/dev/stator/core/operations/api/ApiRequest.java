@@ -36,6 +36,7 @@ public sealed interface ApiRequest
                 ListPartitionsRequest,
                 ListScrubsRequest,
                 ListEventsRequest,
+                DescribeArchiveRequest,
                 DrainNodeRequest,
                 RemoveNodeRequest,
                 ReplaceNodeRequest,

@@ -46,6 +46,7 @@ public enum Operation {
     LIST_PARTITIONS("ListPartitions"),
     LIST_SCRUBS("ListScrubs"),
     LIST_EVENTS("ListEvents"),
+    DESCRIBE_ARCHIVE("DescribeArchive"),
     DRAIN_NODE("DrainNode"),
     REMOVE_NODE("RemoveNode"),
     REPLACE_NODE("ReplaceNode"),
@@ -129,6 +130,7 @@ public enum Operation {
                     LIST_PARTITIONS,
                     LIST_SCRUBS,
                     LIST_EVENTS,
+                    DESCRIBE_ARCHIVE,
                     DRAIN_NODE,
                     REMOVE_NODE,
                     REPLACE_NODE ->

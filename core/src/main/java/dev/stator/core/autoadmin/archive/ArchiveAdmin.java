@@ -1,0 +1,126 @@
+package dev.stator.core.autoadmin.archive;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveAssignment.Claim;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveMessage.SpoolReported;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The archive as the other features of a tenure see it. On a node without an archive it sends and
+ * stores nothing. An action that waits here is not run if the tenure ends first.
+ */
+public final class ArchiveAdmin {
+    private final AdminContext context;
+    private final Optional<ArchiveControl> control;
+
+    public ArchiveAdmin(AdminContext context, long term) {
+        this.context = context;
+        control =
+                context.host().archive().map(port -> new ArchiveControl(context, port, term));
+    }
+
+    // ---- For other features
+
+    /** Returns whether this node has an archive, and the feature level for it is in force. */
+    public boolean isAvailable() {
+        return control.isPresent() && context.records().level() >= FeatureLevel.ARCHIVE;
+    }
+
+    /** Returns whether the table is archived; {@link TableId#NONE} is the system group's. */
+    public boolean isArchived(TableId table) {
+        return isAvailable() && control.orElseThrow().tables().contains(table);
+    }
+
+    /** Returns the epoch to read from, once it is known to hold this cluster's history. */
+    public Optional<Long> epoch() {
+        return control.flatMap(ArchiveControl::claim).filter(Claim::isConfirmed).map(Claim::epoch);
+    }
+
+    /** Returns what the archivist has last told of that epoch. */
+    public Optional<ArchiveStatus> status() {
+        return control.flatMap(ArchiveControl::confirmed);
+    }
+
+    /** Returns the moments to which the table can be restored; empty while there is none. */
+    public Optional<ArchiveStatus.Window> window(TableId table) {
+        return status().flatMap(status -> status.windowOf(table));
+    }
+
+    /**
+     * Makes all nodes take marks and upload now, and the archivist fold that.
+     *
+     * @param then runs when that is done or has failed, and after {@code waitNanos} at the latest
+     */
+    public void settle(long waitNanos, Runnable then) {
+        control.ifPresentOrElse(
+                present -> present.demands().settle(waitNanos, then), () -> context.next(then));
+    }
+
+    /**
+     * Settles again and again until a condition holds, for example that a table has a window.
+     *
+     * @param then runs when it holds, and after {@code waitNanos} at the latest
+     */
+    public void settleUntil(BooleanSupplier isDone, long waitNanos, Runnable then) {
+        control.ifPresentOrElse(
+                present -> present.demands().await(isDone, waitNanos, then),
+                () -> context.next(then));
+    }
+
+    // ---- For the tenure
+
+    public void changed(TableRecord record) {
+        control.ifPresent(present -> present.changed(record));
+    }
+
+    public void removed(TableId table) {
+        control.ifPresent(present -> present.tables().removed(table));
+    }
+
+    public void tick() {
+        control.ifPresent(ArchiveControl::tick);
+    }
+
+    public void reported(NodeId node, SpoolReported told) {
+        control.ifPresent(present -> present.reported(node, told));
+    }
+
+    public void describe(AdminRequest.DescribeArchive request, Consumer<AdminResponse> reply) {
+        context.answerAsLeader(
+                () -> {
+                    if (request.checksObjects()) {
+                        control.ifPresent(ArchiveControl::check);
+                    }
+                    return new AdminResponse.Archive(
+                            control.map(ArchiveControl::list).orElseGet(this::listNone));
+                },
+                reply);
+    }
+
+    private ArchiveListing listNone() {
+        return new ArchiveListing(
+                "",
+                context.wallMillis(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                List.of(),
+                List.of());
+    }
+
+    /** Stops the archivist, because the tenure ends. */
+    public void end() {
+        control.ifPresent(ArchiveControl::end);
+    }
+}

@@ -1,0 +1,238 @@
+package dev.stator.core.autoadmin.archive;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.records.EpochRecord;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveAssignment.Claim;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveMessage.SpoolReported;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the archive for one tenure, on a node that has one. It claims the epoch, and continues it
+ * only if the cluster's history is the one that the latest manifest was made of: the manifest has a
+ * known token, and no node is behind what was folded of it. Otherwise the directories are copies,
+ * and a new epoch begins.
+ */
+final class ArchiveControl {
+    private final AdminContext context;
+    private final ArchivePort port;
+    private final ArchivedTables tables;
+    private final EpochClaim epoch;
+    private final SpoolPoll poll;
+    private final Demands demands;
+    private final BaseOrders bases;
+    private final ArchiveEvents events;
+    private @Nullable ArchiveAssignment assigned;
+    private long checkDemand;
+    private boolean hasNews;
+
+    ArchiveControl(AdminContext context, ArchivePort port, long term) {
+        this.context = context;
+        this.port = port;
+        tables = new ArchivedTables(port.archivesAll());
+        epoch = new EpochClaim(context, port);
+        poll = new SpoolPoll(context, term);
+        demands = new Demands(context, poll, term);
+        bases = new BaseOrders(context, poll, term);
+        events = new ArchiveEvents(context);
+    }
+
+    ArchivedTables tables() {
+        return tables;
+    }
+
+    Demands demands() {
+        return demands;
+    }
+
+    Optional<Claim> claim() {
+        return epoch.claim();
+    }
+
+    void changed(TableRecord record) {
+        hasNews |= tables.changed(record);
+    }
+
+    void tick() {
+        if (context.records().level() < FeatureLevel.ARCHIVE) {
+            return;
+        }
+        epoch.advance(!tables.isEmpty());
+        status().ifPresent(this::judge);
+        Optional<ArchiveStatus> confirmed = confirmed();
+        demands.advance(confirmed);
+        confirmed.ifPresent(status -> hasNews |= bases.advance(status));
+        epoch.claim().ifPresent(this::assign);
+        ask();
+    }
+
+    /** Returns what the archivist has told of the present claim. */
+    private Optional<ArchiveStatus> status() {
+        return epoch.claim()
+                .flatMap(claim -> port.status().filter(told -> told.token() == claim.token()));
+    }
+
+    private Optional<ArchiveStatus> open() {
+        return status().filter(status -> status.state() == ArchiveStatus.State.OPEN);
+    }
+
+    /** Returns the status once the epoch is known to hold this cluster's history. */
+    Optional<ArchiveStatus> confirmed() {
+        return epoch.claim().filter(Claim::isConfirmed).flatMap(_ -> open());
+    }
+
+    private void judge(ArchiveStatus status) {
+        if (status.state() == ArchiveStatus.State.FOREIGN) {
+            leave(status.lastError());
+            return;
+        }
+        events.see(status);
+        if (status.state() == ArchiveStatus.State.OPEN
+                && confirmed().isEmpty()
+                && (status.manifest().number() == 0 || haveAllAnswered(status))) {
+            epoch.confirm();
+            hasNews = true;
+        }
+    }
+
+    private boolean haveAllAnswered(ArchiveStatus status) {
+        List<NodeId> present = poll.presentNodes();
+        return !present.isEmpty()
+                && present.stream()
+                        .allMatch(node ->
+                                poll.answerOf(node)
+                                        .flatMap(SpoolPoll.Answer::statusBefore)
+                                        .filter(before -> before.token() == status.token())
+                                        .isPresent());
+    }
+
+    private void leave(String cause) {
+        epoch.leave(cause);
+        bases.clear();
+    }
+
+    private void assign(Claim claim) {
+        ArchiveAssignment assignment =
+                new ArchiveAssignment(
+                        claim,
+                        poll.vouched(),
+                        tables.all(),
+                        tables.pins(),
+                        poll.contradictions(),
+                        checkDemand);
+        if (!assignment.equals(assigned)) {
+            assigned = assignment;
+            port.assign(assignment);
+        }
+    }
+
+    private void ask() {
+        long confirmedEpoch = confirmed().map(ArchiveStatus::epoch).orElse(0L);
+        Optional<ArchiveStatus> open = open();
+        boolean hurries =
+                hasNews || demands.isUnderWay() || (open.isPresent() && confirmedEpoch == 0);
+        hasNews = false;
+        poll.ask(
+                hurries,
+                open,
+                node ->
+                        new ArchiveOrders(
+                                confirmedEpoch,
+                                port.archivesAll(),
+                                tables.ids(),
+                                bases.of(node),
+                                demands.demand()));
+    }
+
+    void reported(NodeId node, SpoolReported told) {
+        long wantedBefore =
+                poll.answerOf(node).map(known -> known.report().doubts().uploadsWanted()).orElse(0L);
+        Optional<SpoolPoll.Answer> answer = poll.told(node, told);
+        if (answer.isEmpty()) {
+            return;
+        }
+        events.see(node, told.report().spool());
+        long wanted = told.report().doubts().uploadsWanted();
+        if (wanted != 0 && wanted != wantedBefore) {
+            demands.want();
+        }
+        epoch.claim().ifPresent(claim -> take(node, answer.get(), claim));
+    }
+
+    private void take(NodeId node, SpoolPoll.Answer answer, Claim claim) {
+        boolean isBehind =
+                answer.statusBefore()
+                        .filter(before -> before.token() == claim.token())
+                        .filter(before -> before.manifest().isAheadOf(node, answer.report().uploads()))
+                        .isPresent();
+        if (isBehind) {
+            leave(
+                    "it holds log objects of node '%s' that the node's directory has not written, so that directory is a copy"
+                            .formatted(context.name(node)));
+        } else {
+            assign(claim);
+        }
+    }
+
+    /** Asks the archivist to read all objects now. */
+    void check() {
+        checkDemand = context.newCallId();
+    }
+
+    void end() {
+        if (assigned != null) {
+            port.dismiss();
+        }
+    }
+
+    ArchiveListing list() {
+        EpochRecord record = epoch.record();
+        Optional<ArchiveStatus> status = status();
+        Map<TableId, Window> windows = new TreeMap<>();
+        confirmed().stream()
+                .flatMap(told -> told.windows().stream())
+                .forEach(window -> windows.put(window.table(), window));
+        long checkServed = status.map(told -> told.check().demandServed()).orElse(0L);
+        return new ArchiveListing(
+                port.location(),
+                context.wallMillis(),
+                Optional.of(new ArchiveListing.Epoch(record.epoch(), record.sinceMillis(), record.cause()))
+                        .filter(_ -> record.exists()),
+                status.map(ArchiveStatus::withoutWindows),
+                record.exists() && checkDemand != 0 && checkServed != checkDemand,
+                tables.all().stream().map(table -> list(table, windows.get(table.id()))).toList(),
+                poll.storageNodes().stream()
+                        .map(node ->
+                                new ArchiveListing.Node(
+                                        node.name(),
+                                        poll.answerOf(node.node())
+                                                .filter(_ -> !context.failures().isAway(node.node()))
+                                                .map(answer -> answer.report().spool())))
+                        .toList());
+    }
+
+    private ArchiveListing.Table list(ArchiveAssignment.Table table, @Nullable Window window) {
+        Optional<TableDescriptor> described =
+                context.tables().find(table.id()).map(TableRecord::table);
+        return new ArchiveListing.Table(
+                table.id(),
+                described.map(TableDescriptor::accountId).orElse(""),
+                described.map(TableDescriptor::name).orElse(""),
+                table.retentionMillis(),
+                Optional.ofNullable(window));
+    }
+}

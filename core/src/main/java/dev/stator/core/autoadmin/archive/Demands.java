@@ -1,0 +1,121 @@
+package dev.stator.core.autoadmin.archive;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Makes the archive settle on demand: all nodes take marks and upload, and the archivist folds
+ * that. One demand is under way at a time. Who asks meanwhile shares the next one.
+ */
+final class Demands {
+    /** Who asks beyond this many does not wait. */
+    static final int WAITING_MAX = 1_000;
+
+    /** A demand that is not served by then is given up, and the rounds slow down again. */
+    static final long SERVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private record Waiter(BooleanSupplier isDone, long untilNanos, Runnable then) {}
+
+    private final AdminContext context;
+    private final SpoolPoll poll;
+    private final long term;
+    private final List<Waiter> waiting = new ArrayList<>();
+
+    /** What each node had uploaded when it first reported the present demand as served. */
+    private final Map<NodeId, List<Uploaded>> served = new TreeMap<>();
+
+    private long demand;
+    private long beganNanos;
+    private long begun;
+    private long ended;
+    private boolean isWanted;
+
+    Demands(AdminContext context, SpoolPoll poll, long term) {
+        this.context = context;
+        this.poll = poll;
+        this.term = term;
+    }
+
+    /** Returns the number that orders carry. */
+    long demand() {
+        return demand;
+    }
+
+    boolean isUnderWay() {
+        return begun > ended;
+    }
+
+    /** Asks for a demand that nobody waits for. */
+    void want() {
+        isWanted = true;
+    }
+
+    /** Runs the action when a demand that begins after this call has ended, or the time is over. */
+    void settle(long waitNanos, Runnable then) {
+        long next = begun + 1;
+        want();
+        await(() -> ended >= next, waitNanos, then);
+    }
+
+    /** Makes demand after demand until the condition holds or the time is over. */
+    void await(BooleanSupplier isDone, long waitNanos, Runnable then) {
+        if (waiting.size() >= WAITING_MAX || isDone.getAsBoolean()) {
+            context.next(then);
+        } else {
+            waiting.add(new Waiter(isDone, context.nowNanos() + waitNanos, then));
+        }
+    }
+
+    /**
+     * @param status that of an open epoch, or empty
+     */
+    void advance(Optional<ArchiveStatus> status) {
+        if (isUnderWay()
+                && (isServed(status) || context.nowNanos() - beganNanos >= SERVED_NANOS_MAX)) {
+            ended = begun;
+        }
+        waiting.removeIf(this::releases);
+        if (!isUnderWay() && status.isPresent() && (isWanted || !waiting.isEmpty())) {
+            isWanted = false;
+            begun++;
+            beganNanos = context.nowNanos();
+            demand = PartitionCall.idInTerm(term, context.newCallId());
+            served.clear();
+        }
+    }
+
+    private boolean releases(Waiter waiter) {
+        boolean isOver =
+                waiter.isDone().getAsBoolean() || context.nowNanos() - waiter.untilNanos() >= 0;
+        if (isOver) {
+            context.next(waiter.then());
+        }
+        return isOver;
+    }
+
+    private boolean isServed(Optional<ArchiveStatus> status) {
+        boolean isServed = status.isPresent();
+        for (NodeId node : poll.presentNodes()) {
+            poll.answerOf(node)
+                    .map(SpoolPoll.Answer::report)
+                    .filter(report -> report.demandServed() == demand)
+                    .ifPresent(report -> served.putIfAbsent(node, report.uploads()));
+            List<Uploaded> uploads = served.get(node);
+            isServed =
+                    isServed
+                            && uploads != null
+                            && status.orElseThrow().manifest().hasFolded(node, uploads);
+        }
+        return isServed;
+    }
+}
