@@ -1,0 +1,36 @@
+package dev.stator.storage.archive.layer;
+
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.util.HexFormat;
+
+/**
+ * The place of one history of a cluster in an object store.
+ *
+ * @param cluster the first part of the names of all objects of the cluster, without a slash
+ */
+public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long number) {
+    /** Returns what the names of the epoch's objects begin with. */
+    public String prefix() {
+        return cluster + "/" + digits(number) + "/";
+    }
+
+    /** Returns what the names of the parts of all layers begin with. */
+    public String layersPrefix() {
+        return prefix() + "layers/";
+    }
+
+    /** Returns what the names of a layer's parts begin with. */
+    public String prefixOf(Layer.Id layer) {
+        return layersPrefix() + digits(layer.manifest()) + "-" + digits(layer.serial()) + "/";
+    }
+
+    public String nameOf(Layer.Id layer, int part) {
+        return prefixOf(layer) + HexFormat.of().toHexDigits(part);
+    }
+
+    /** Returns a number as names have it, so that names sort as their numbers do. */
+    public static String digits(long number) {
+        return HexFormat.of().toHexDigits(number);
+    }
+}

@@ -1,0 +1,147 @@
+package dev.stator.storage.archive.layer;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.replication.Invariants;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a layer, and holds one part at a time. The caller adds versions in the layer's order and
+ * calls {@link #flush} whenever the writer {@link #isFull}. A call that has failed can be repeated.
+ */
+public final class LayerWriter {
+    private static final int BLOCK_BYTES = 64 << 10;
+
+    /** A part has so many blocks at least, however small parts are. */
+    private static final int BLOCKS_MIN = 4;
+
+    private static final int INDEX_BYTES = 256 << 10;
+
+    private final Epoch epoch;
+    private final Layer.Id id;
+    private final int partBytes;
+    private final List<Layer.Part> parts = new ArrayList<>();
+    private final BinaryWriter block = new BinaryWriter();
+    private final BinaryWriter index = new BinaryWriter();
+    private BinaryWriter part = new BinaryWriter();
+    private String name;
+    private Bytes firstKey = Bytes.EMPTY;
+    private Bytes lastKey = Bytes.EMPTY;
+    private long oldestMicros = Long.MAX_VALUE;
+
+    /** The part that is finished and that the store has not confirmed yet. */
+    private @Nullable Finished finished;
+
+    private record Finished(Layer.Part part, Bytes bytes) {}
+
+    public LayerWriter(Epoch epoch, Layer.Id id, int partBytes) {
+        this.epoch = epoch;
+        this.id = id;
+        this.partBytes = partBytes;
+        this.name = epoch.nameOf(id, 0);
+    }
+
+    /**
+     * @param item empty for a delete
+     */
+    public void add(Bytes key, long rank, long timestampMicros, Bytes item) {
+        begin(key, rank, timestampMicros);
+        block.writeBytes(item);
+        end();
+    }
+
+    /** Adds the version at which a cursor stands. */
+    public void add(LayerCursor cursor) {
+        begin(cursor.key(), cursor.rank(), cursor.timestampMicros());
+        cursor.writeItemTo(block);
+        end();
+    }
+
+    private void begin(Bytes key, long rank, long timestampMicros) {
+        Invariants.check(finished == null, "a version is added while a part waits for the store");
+        Invariants.check(lastKey.compareTo(key) <= 0, "a layer's keys rise", lastKey, key);
+        if (firstKey.isEmpty()) {
+            firstKey = key;
+        }
+        lastKey = key;
+        oldestMicros = Math.min(oldestMicros, timestampMicros);
+        block.writeBytes(key);
+        block.writeVarint(rank);
+        block.writeFixed64(timestampMicros);
+    }
+
+    private void end() {
+        if (block.size() >= Math.min(BLOCK_BYTES, partBytes / BLOCKS_MIN)) {
+            sealBlock();
+        }
+    }
+
+    private void sealBlock() {
+        if (part.size() == 0) {
+            part.writeFixed32(PartFormat.MAGIC);
+            part.writeFixed32(PartFormat.VERSION);
+        }
+        index.writeVarint(append(block));
+        index.writeBytes(lastKey);
+    }
+
+    private int append(BinaryWriter content) {
+        byte[] sealed =
+                epoch.seal().seal(name, part.size(), content.unsafeArray(), 0, content.size());
+        part.writeRaw(sealed);
+        content.reset();
+        return sealed.length;
+    }
+
+    public boolean isFull() {
+        return finished != null
+                || part.size() + Math.min(BLOCK_BYTES, partBytes / BLOCKS_MIN) >= partBytes
+                || index.size() >= INDEX_BYTES;
+    }
+
+    /** Returns the size of the blocks that are sealed so far. */
+    public long sizeBytes() {
+        return parts.stream().mapToLong(Layer.Part::sizeBytes).sum() + part.size();
+    }
+
+    /**
+     * Stores what was added since the last flush as a part.
+     *
+     * @throws DamagedObjectException if the store has other bytes under the part's name
+     */
+    public void flush() throws IOException {
+        if (block.size() > 0) {
+            sealBlock();
+        }
+        if (part.size() > 0) {
+            int indexOffset = part.size();
+            append(index);
+            Bytes bound = LayerKey.bound(lastKey);
+            finished =
+                    new Finished(
+                            new Layer.Part(
+                                    parts.size(), bound, indexOffset, part.size(), oldestMicros),
+                            part.toBytes());
+            part = new BinaryWriter();
+            oldestMicros = Long.MAX_VALUE;
+        }
+        if (finished != null) {
+            if (!epoch.store().create(name, finished.bytes().unsafeArray())) {
+                throw new DamagedObjectException(name, "it exists with other bytes");
+            }
+            parts.add(finished.part());
+            finished = null;
+            name = epoch.nameOf(id, parts.size());
+        }
+    }
+
+    /** Stores the last part. A layer without versions has no parts. */
+    public Layer finish(long checkedMicros) throws IOException {
+        flush();
+        return new Layer(id, LayerKey.bound(firstKey), parts, checkedMicros);
+    }
+}

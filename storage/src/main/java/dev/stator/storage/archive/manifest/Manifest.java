@@ -1,0 +1,44 @@
+package dev.stator.storage.archive.manifest;
+
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.layer.Layer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One state of an epoch. It is complete: a reader needs no other manifest.
+ *
+ * @param folded the log objects whose records the layers and chains have
+ * @param tables in the order of their ids
+ * @param findings the most recent, the oldest first
+ */
+public record Manifest(
+        Head head,
+        List<Folded> folded,
+        List<Layer> layers,
+        List<TableHistory> tables,
+        List<Finding> findings) {
+
+    /** Stands for the manifest of an epoch that has none. */
+    public static final Manifest NONE =
+            new Manifest(new Head(0, 0, 0, 0), List.of(), List.of(), List.of(), List.of());
+
+    public Manifest {
+        folded = List.copyOf(folded);
+        layers = List.copyOf(layers);
+        tables = List.copyOf(tables);
+        findings = List.copyOf(findings);
+    }
+
+    /**
+     * @param number counts the epoch's manifests from 1
+     * @param token of the tenure that has published it
+     * @param fullMergeMicros when the last merge of all layers began
+     */
+    public record Head(long number, long token, long publishedMicros, long fullMergeMicros) {}
+
+    public Optional<TableHistory> table(TableId id) {
+        return tables.stream().filter(table -> table.id().equals(id)).findFirst();
+    }
+}

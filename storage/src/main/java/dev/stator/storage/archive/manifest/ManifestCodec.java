@@ -1,0 +1,255 @@
+package dev.stator.storage.archive.manifest;
+
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Encodes the content of a manifest. Every record is its components in the order of their
+ * declaration. Numbers are varints, but tokens, runs, serials and the ids of nodes and bases have
+ * eight bytes. A list, a key or a text has its length first; what may be absent has a byte 0 or 1.
+ */
+final class ManifestCodec {
+    /** A kind's code is its place here. */
+    private static final List<Kind> KINDS =
+            List.of(
+                    Kind.HOLE,
+                    Kind.COPIES_DIFFER,
+                    Kind.OBJECT_MISSING,
+                    Kind.OBJECT_ALTERED,
+                    Kind.CONTRADICTED,
+                    Kind.TOO_LARGE);
+
+    private ManifestCodec() {}
+
+    static byte[] encode(Manifest manifest) {
+        BinaryWriter out = new BinaryWriter();
+        Manifest.Head head = manifest.head();
+        out.writeVarint(head.number());
+        out.writeFixed64(head.token());
+        numbers(out, head.publishedMicros(), head.fullMergeMicros());
+        list(out, manifest.folded(), folded -> write(out, folded));
+        list(out, manifest.layers(), layer -> write(out, layer));
+        list(out, manifest.tables(), table -> write(out, table));
+        list(out, manifest.findings(), finding -> write(out, finding));
+        return out.toByteArray();
+    }
+
+    /**
+     * @throws MalformedEncodingException if the bytes are no manifest
+     */
+    static Manifest decode(byte[] bytes) {
+        BinaryReader in = new BinaryReader(bytes);
+        Manifest manifest =
+                new Manifest(
+                        new Manifest.Head(
+                                in.readVarint(), in.readFixed64(), in.readVarint(), in.readVarint()),
+                        list(in, () -> folded(in)),
+                        list(in, () -> layer(in)),
+                        list(in, () -> table(in)),
+                        list(in, () -> finding(in)));
+        in.expectEnd();
+        return manifest;
+    }
+
+    private static void write(BinaryWriter out, Folded folded) {
+        write(out, folded.node());
+        list(out, folded.runs(), run -> {
+            out.writeFixed64(run.run());
+            out.writeVarint(run.sequence());
+        });
+    }
+
+    private static Folded folded(BinaryReader in) {
+        return new Folded(node(in), list(in, () -> new Uploaded(in.readFixed64(), in.readVarint())));
+    }
+
+    private static void write(BinaryWriter out, Layer layer) {
+        out.writeVarint(layer.id().manifest());
+        out.writeFixed64(layer.id().serial());
+        out.writeBytes(layer.firstBound());
+        list(out, layer.parts(), part -> {
+            out.writeVarint(part.number());
+            out.writeBytes(part.lastBound());
+            numbers(out, part.indexOffset(), part.sizeBytes(), part.oldestMicros());
+        });
+        out.writeVarint(layer.checkedMicros());
+    }
+
+    private static Layer layer(BinaryReader in) {
+        Layer.Id id = new Layer.Id(in.readVarint(), in.readFixed64());
+        return new Layer(id, in.readBytes(), list(in, () -> part(in)), in.readVarint());
+    }
+
+    private static Layer.Part part(BinaryReader in) {
+        Layer.Part part =
+                new Layer.Part(
+                        in.readVarint32(),
+                        in.readBytes(),
+                        in.readVarint32(),
+                        in.readVarint32(),
+                        in.readVarint());
+        if (part.indexOffset() <= 2 * Integer.BYTES
+                || part.indexOffset() >= part.sizeBytes()
+                || part.sizeBytes() > ObjectStore.OBJECT_BYTES_MAX) {
+            throw new MalformedEncodingException("an impossible part: " + part);
+        }
+        return part;
+    }
+
+    private static void write(BinaryWriter out, TableHistory table) {
+        TableHistory.Retention retention = table.retention();
+        numbers(out, table.id().value(), retention.periodMicros(), retention.horizonMicros());
+        numbers(out, retention.beganMicros(), retention.endedMicros(), retention.exceededBytes());
+        list(out, table.pins(), out::writeVarint);
+        list(out, table.ended(), span -> write(out, span));
+        list(out, table.chains(), chain -> write(out, chain));
+    }
+
+    private static TableHistory table(BinaryReader in) {
+        return new TableHistory(
+                new TableId(in.readVarint()),
+                new TableHistory.Retention(
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint()),
+                list(in, in::readVarint),
+                list(in, () -> span(in)),
+                list(in, () -> chain(in)));
+    }
+
+    private static void write(BinaryWriter out, Chain chain) {
+        out.writeVarint(chain.group().value());
+        out.writeBoolean(chain.span() != null);
+        if (chain.span() != null) {
+            write(out, chain.span());
+        }
+        numbers(out, chain.reachedLsn(), chain.exactFromLsn(), chain.floorMin());
+        list(out, chain.ahead(), stretch -> numbers(out, stretch.firstLsn(), stretch.lastLsn()));
+        list(out, chain.marks(), mark -> numbers(out, mark.lsn(), mark.settledMicros()));
+        list(out, chain.splits(), split -> {
+            numbers(out, split.lsn(), split.child().value());
+            write(out, split.childRange());
+        });
+        list(out, chain.bases(), base -> {
+            write(out, base.node());
+            out.writeFixed64(base.baseId());
+            numbers(out, base.lsn(), base.pages());
+        });
+    }
+
+    private static Chain chain(BinaryReader in) {
+        return new Chain(
+                group(in),
+                in.readBoolean() ? span(in) : null,
+                in.readVarint(),
+                in.readVarint(),
+                in.readVarint(),
+                list(in, () -> new Chain.Stretch(in.readVarint(), in.readVarint())),
+                list(in, () -> new Chain.Mark(in.readVarint(), in.readVarint())),
+                list(in, () -> new Chain.Split(in.readVarint(), group(in), range(in))),
+                list(in, () -> base(in)));
+    }
+
+    private static Chain.PartialBase base(BinaryReader in) {
+        return new Chain.PartialBase(node(in), in.readFixed64(), in.readVarint(), in.readVarint32());
+    }
+
+    private static void write(BinaryWriter out, Span span) {
+        write(out, span.range());
+        numbers(out, span.floor(), span.fromMicros(), span.toMicros());
+    }
+
+    private static Span span(BinaryReader in) {
+        return new Span(range(in), in.readVarint(), in.readVarint(), in.readVarint());
+    }
+
+    private static void write(BinaryWriter out, Finding finding) {
+        numbers(out, KINDS.indexOf(finding.kind()), finding.foundMicros());
+        out.writeBoolean(finding.group().isPresent());
+        finding.group().ifPresent(group -> out.writeVarint(group.value()));
+        out.writeVarint(finding.lsn());
+        out.writeString(finding.detail());
+        out.writeBoolean(finding.isOpen());
+    }
+
+    private static Finding finding(BinaryReader in) {
+        int code = in.readVarint32();
+        if (code < 0 || code >= KINDS.size()) {
+            throw new MalformedEncodingException("an unknown kind of finding: " + code);
+        }
+        return new Finding(
+                KINDS.get(code),
+                in.readVarint(),
+                in.readBoolean() ? Optional.of(group(in)) : Optional.empty(),
+                in.readVarint(),
+                in.readString(),
+                in.readBoolean());
+    }
+
+    private static void write(BinaryWriter out, KeyRange range) {
+        out.writeBytes(range.from().bytes());
+        out.writeBoolean(range.to() != null);
+        if (range.to() != null) {
+            out.writeBytes(range.to().bytes());
+        }
+    }
+
+    private static KeyRange range(BinaryReader in) {
+        PlacementKey from = new PlacementKey(in.readBytes());
+        PlacementKey to = in.readBoolean() ? new PlacementKey(in.readBytes()) : null;
+        if (to != null && to.compareTo(from) < 0) {
+            throw new MalformedEncodingException("a range that ends before it begins");
+        }
+        return new KeyRange(from, to);
+    }
+
+    private static void write(BinaryWriter out, NodeId node) {
+        out.writeFixed64(node.high());
+        out.writeFixed64(node.low());
+    }
+
+    private static NodeId node(BinaryReader in) {
+        return new NodeId(in.readFixed64(), in.readFixed64());
+    }
+
+    private static GroupId group(BinaryReader in) {
+        return new GroupId(in.readVarint());
+    }
+
+    private static void numbers(BinaryWriter out, long... numbers) {
+        for (long number : numbers) {
+            out.writeVarint(number);
+        }
+    }
+
+    private static <T> void list(BinaryWriter out, List<T> elements, Consumer<T> write) {
+        out.writeVarint(elements.size());
+        elements.forEach(write);
+    }
+
+    private static <T> List<T> list(BinaryReader in, Supplier<T> read) {
+        List<T> elements = new ArrayList<>();
+        for (int left = in.readCount(1); left > 0; left--) {
+            elements.add(read.get());
+        }
+        return elements;
+    }
+}

@@ -1,0 +1,124 @@
+package dev.stator.storage.archive.manifest;
+
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The manifests of an epoch in the object store. The content is sealed with the format's version as
+ * its place, so an altered version shows as damage and a newer one does not.
+ *
+ * <pre>
+ * "STMF"(4) version(4) sealed content (see ManifestCodec)
+ * </pre>
+ */
+public final class Manifests {
+    private static final int MAGIC = 0x53544D46;
+    private static final int VERSION = 1;
+    private static final int HEAD_BYTES = 2 * Integer.BYTES;
+    private static final int CONTENT_BYTES_MAX =
+            ObjectStore.OBJECT_BYTES_MAX - HEAD_BYTES - BlockSeal.OVERHEAD_BYTES_MAX;
+
+    /** How often a manifest may be replaced between the list and the read. */
+    private static final int ATTEMPTS_MAX = 5;
+
+    private static final Pattern NUMBER = Pattern.compile("[0-7][0-9a-f]{15}");
+
+    private final Epoch epoch;
+
+    public Manifests(Epoch epoch) {
+        this.epoch = epoch;
+    }
+
+    public String prefix() {
+        return epoch.prefix() + "manifests/";
+    }
+
+    public String nameOf(long number) {
+        return prefix() + Epoch.digits(number);
+    }
+
+    /** Returns the numbers of the manifests above one, in order. */
+    public List<Long> numbersAbove(long number) throws IOException {
+        List<Long> numbers = new ArrayList<>();
+        String after = nameOf(number);
+        List<ObjectStore.Listed> page;
+        do {
+            page = epoch.store().list(prefix(), after, ObjectStore.LIST_MAX);
+            for (ObjectStore.Listed object : page) {
+                after = object.name();
+                String digits = after.substring(prefix().length());
+                if (NUMBER.matcher(digits).matches()) {
+                    numbers.add(HexFormat.fromHexDigitsToLong(digits));
+                }
+            }
+        } while (page.size() == ObjectStore.LIST_MAX);
+        return numbers;
+    }
+
+    /** Returns the latest manifest, or empty if there is none above the number. */
+    public Optional<Manifest> latestAbove(long number) throws IOException {
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            List<Long> numbers = numbersAbove(number);
+            try {
+                return numbers.isEmpty() ? Optional.empty() : Optional.of(read(numbers.getLast()));
+            } catch (MissingObjectException _) {
+                // The archivist has published others since the list.
+            }
+        }
+        throw new IOException("the manifests in " + prefix() + " go before they can be read");
+    }
+
+    /**
+     * @throws DamagedObjectException if the object is not the manifest that was published
+     * @throws IOException also if a later release has written it
+     */
+    public Manifest read(long number) throws IOException {
+        String name = nameOf(number);
+        ByteBuffer bytes = ByteBuffer.wrap(epoch.store().read(name));
+        if (bytes.remaining() < HEAD_BYTES || bytes.getInt() != MAGIC) {
+            throw new DamagedObjectException(name, "it does not begin as a manifest");
+        }
+        int version = bytes.getInt();
+        byte[] content = epoch.seal().open(name, version, bytes, CONTENT_BYTES_MAX);
+        if (version != VERSION) {
+            throw new IOException(
+                    "the manifest %s has version %d of the format, and this release reads version %d"
+                            .formatted(name, version, VERSION));
+        }
+        try {
+            return ManifestCodec.decode(content);
+        } catch (MalformedEncodingException e) {
+            throw new DamagedObjectException(name, "it has " + e.getMessage());
+        }
+    }
+
+    /**
+     * Publishes a manifest, and returns whether it is the latest. A call that has failed can be
+     * repeated. The name alone does not decide, since a successor deletes old manifests.
+     */
+    public boolean publish(Manifest manifest) throws IOException {
+        long number = manifest.head().number();
+        String name = nameOf(number);
+        byte[] content = ManifestCodec.encode(manifest);
+        if (content.length > CONTENT_BYTES_MAX) {
+            throw new IOException(
+                    "the manifest %s would have %d bytes, and the format allows %d"
+                            .formatted(name, content.length, CONTENT_BYTES_MAX));
+        }
+        byte[] sealed = epoch.seal().seal(name, VERSION, content);
+        ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + sealed.length);
+        bytes.putInt(MAGIC).putInt(VERSION).put(sealed);
+        return epoch.store().create(name, bytes.array()) && numbersAbove(number).isEmpty();
+    }
+}

@@ -1,0 +1,97 @@
+package dev.stator.storage.archive.manifest;
+
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.model.table.TableId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the archive has of one table.
+ *
+ * @param pins the moments that are kept although they may lie before the horizon, in order
+ * @param ended the spans that no chain prolongs
+ */
+public record TableHistory(
+        TableId id, Retention retention, List<Long> pins, List<Span> ended, List<Chain> chains) {
+
+    public TableHistory {
+        pins = List.copyOf(pins);
+        ended = List.copyOf(ended);
+        chains = List.copyOf(chains);
+    }
+
+    /**
+     * How much of the history is kept.
+     *
+     * @param periodMicros how far the window reaches back
+     * @param horizonMicros merges may have dropped what only earlier moments need
+     * @param beganMicros when the archive took the table in
+     * @param endedMicros when the table was deleted or left the archive; zero before that
+     * @param exceededBytes the archive's bound of size for which the table was too large, or zero
+     */
+    public record Retention(
+            long periodMicros,
+            long horizonMicros,
+            long beganMicros,
+            long endedMicros,
+            long exceededBytes) {}
+
+    /** Returns the ended spans and those of the chains. */
+    public List<Span> spans() {
+        List<Span> spans = new ArrayList<>(ended);
+        for (Chain chain : chains) {
+            if (chain.span() != null) {
+                spans.add(chain.span());
+            }
+        }
+        return spans;
+    }
+
+    /** Returns whether merges keep what a moment needs. */
+    public boolean keeps(long micros) {
+        return micros >= retention.horizonMicros() || pins.contains(micros);
+    }
+
+    /** Returns the moments from the given one on at which spans cover all keys, if there are any. */
+    public Optional<Window> window(long notBeforeMicros) {
+        long first = Math.max(notBeforeMicros, retention.horizonMicros());
+        List<Gap> uncovered = new ArrayList<>();
+        for (List<Span> slice : KeySlices.of(spans(), Span::range).values()) {
+            slice.sort(Comparator.comparingLong(Span::fromMicros));
+            long next = first;
+            for (Span span : slice) {
+                if (!span.isEmpty() && span.toMicros() >= next) {
+                    if (span.fromMicros() > next) {
+                        uncovered.add(new Gap(next, span.fromMicros()));
+                    }
+                    next = span.toMicros() + 1;
+                }
+            }
+            uncovered.add(new Gap(next, Gap.OPEN));
+        }
+        List<Gap> gaps = joined(uncovered);
+        long latest = gaps.removeLast().fromMicros() - 1;
+        if (latest < first) {
+            return Optional.empty();
+        }
+        boolean beginsLater = !gaps.isEmpty() && gaps.getFirst().fromMicros() == first;
+        long earliest = beginsLater ? gaps.removeFirst().toMicros() : first;
+        return Optional.of(new Window(id, earliest, latest, gaps));
+    }
+
+    private static List<Gap> joined(List<Gap> gaps) {
+        gaps.sort(Comparator.comparingLong(Gap::fromMicros));
+        List<Gap> joined = new ArrayList<>();
+        for (Gap gap : gaps) {
+            if (joined.isEmpty() || joined.getLast().toMicros() < gap.fromMicros()) {
+                joined.add(gap);
+            } else if (joined.getLast().toMicros() < gap.toMicros()) {
+                joined.add(new Gap(joined.removeLast().fromMicros(), gap.toMicros()));
+            }
+        }
+        return joined;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.stator.storage.archive.read;
+
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.Rank;
+import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.TableHistory;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads items from one epoch of an archive. Calls block, and one thread makes them. To resume a
+ * read, ask for the range above its last key.
+ *
+ * <p>Besides the exceptions that {@link ArchivedItems#next} names, an {@link IOException} means
+ * that the store did not answer or that the key is wrong; the call can then be repeated.
+ */
+public final class ArchiveReader {
+    private final Epoch epoch;
+    private final long memoryBytes;
+    private final LatestManifest latest;
+
+    /** The chains of the manifest with the number below. */
+    private final Map<GroupId, Located> chains = new HashMap<>();
+
+    private long indexedManifest;
+
+    private record Located(TableHistory table, Chain chain) {}
+
+    /** The LSNs at which a group can be read, both ends included. */
+    public record Lsns(long lowest, long reached) {}
+
+    /**
+     * @param memoryBytes what one read holds, roughly; it needs one block of each layer at least
+     */
+    public ArchiveReader(Epoch epoch, long memoryBytes) {
+        this.epoch = epoch;
+        this.memoryBytes = memoryBytes;
+        this.latest = new LatestManifest(epoch);
+    }
+
+    /** Goes on to the latest manifest. It costs one request where there is no newer one. */
+    public void refresh() throws IOException {
+        latest.refresh();
+    }
+
+    /**
+     * Reads the items that a range of a table had at a moment, by the latest manifest.
+     *
+     * @throws NotRestorableException if neither a window nor a pin has the moment
+     */
+    public ArchivedItems at(TableId table, KeyRange range, long micros) throws IOException {
+        refresh();
+        Selection.Source source = (manifest, rest) -> Selection.at(manifest, table, rest, micros);
+        return new ArchivedItems(epoch, memoryBytes, latest, source, range);
+    }
+
+    /**
+     * Reads the items that a range of a group had at an LSN, by the manifest of the last {@link
+     * #refresh}. The range may have keys that the group has given to a child since.
+     *
+     * @throws NotRestorableException if the LSN is not among {@link #lsnsOf}, or such a child's
+     *     chain does not go back to it
+     */
+    public ArchivedItems atLsn(GroupId group, KeyRange range, long lsn) throws IOException {
+        Selection.Source source =
+                (_, rest) -> {
+                    Located found = locate(group).orElseThrow(() -> Selection.notAt(group, lsn));
+                    return Selection.atLsn(found.table(), found.chain(), rest, lsn);
+                };
+        return new ArchivedItems(epoch, memoryBytes, latest, source, range);
+    }
+
+    /**
+     * Returns what the manifest of the last {@link #refresh} has of a group, or empty if the group
+     * waits for a base.
+     */
+    public Optional<Lsns> lsnsOf(GroupId group) {
+        Chain chain = locate(group).map(Located::chain).orElse(null);
+        if (chain == null || chain.span() == null) {
+            return Optional.empty();
+        }
+        long lowest = Math.max(Rank.lsn(chain.span().floor()), chain.exactFromLsn());
+        return Optional.of(new Lsns(lowest, chain.reachedLsn()));
+    }
+
+    private Optional<Located> locate(GroupId group) {
+        Manifest manifest = latest.get();
+        if (indexedManifest != manifest.head().number()) {
+            indexedManifest = manifest.head().number();
+            chains.clear();
+            for (TableHistory table : manifest.tables()) {
+                table.chains().forEach(chain -> chains.put(chain.group(), new Located(table, chain)));
+            }
+        }
+        return Optional.ofNullable(chains.get(group));
+    }
+}

@@ -1,0 +1,108 @@
+package dev.stator.storage.archive.read;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.LayerCursor;
+import dev.stator.storage.archive.layer.LayerKey;
+import dev.stator.storage.archive.layer.MergedLayers;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** The items of one read, in the order of their keys. It holds nothing that must be closed. */
+public final class ArchivedItems {
+    private final Epoch epoch;
+    private final long memoryBytes;
+    private final LatestManifest latest;
+    private final Selection.Source source;
+    private final KeyRange range;
+
+    private Manifest manifest;
+    private Selection selection;
+    private MergedLayers versions;
+
+    /** The key of the last version that was read. */
+    private Bytes key = Bytes.EMPTY;
+
+    private PlacementKey placementKey;
+    private long floor;
+
+    /** Whether the version that gives that key has been read. */
+    private boolean isDecided;
+
+    ArchivedItems(
+            Epoch epoch,
+            long memoryBytes,
+            LatestManifest latest,
+            Selection.Source source,
+            KeyRange range)
+            throws NotRestorableException {
+        this.epoch = epoch;
+        this.memoryBytes = memoryBytes;
+        this.latest = latest;
+        this.source = source;
+        this.range = range;
+        this.placementKey = range.from();
+        this.manifest = latest.get();
+        this.selection = source.in(manifest, range);
+        this.versions = versionsOf(range);
+    }
+
+    private MergedLayers versionsOf(KeyRange rest) {
+        Bytes from = LayerKey.of(selection.table(), rest.from());
+        Bytes end = LayerKey.endOf(selection.table(), rest);
+        return new MergedLayers(epoch, manifest.layers(), from, end, memoryBytes / 2);
+    }
+
+    /**
+     * Returns the next item, or null at the end. A call that has failed can be repeated. Where a
+     * merge has replaced a layer, the read goes on with the latest manifest.
+     *
+     * @throws NotRestorableException if that manifest does not give the rest any more
+     * @throws MissingObjectException if an object of the latest manifest is missing
+     * @throws DamagedObjectException if one is altered
+     */
+    public @Nullable ArchivedItem next() throws IOException {
+        while (true) {
+            try {
+                return read();
+            } catch (MissingObjectException | DamagedObjectException e) {
+                latest.refresh();
+                if (latest.get().head().number() == manifest.head().number()) {
+                    throw e;
+                }
+                resume();
+            }
+        }
+    }
+
+    private void resume() throws NotRestorableException {
+        KeyRange rest = new KeyRange(isDecided ? placementKey.next() : placementKey, range.to());
+        selection = source.in(latest.get(), rest);
+        manifest = latest.get();
+        versions = versionsOf(rest);
+        key = Bytes.EMPTY;
+    }
+
+    private @Nullable ArchivedItem read() throws IOException {
+        for (LayerCursor version = versions.next(); version != null; version = versions.next()) {
+            if (!version.key().equals(key)) {
+                key = version.key();
+                placementKey = LayerKey.placementKey(key);
+                floor = selection.floorOf(placementKey);
+                isDecided = false;
+            }
+            if (!isDecided && selection.takes(version, floor)) {
+                isDecided = true;
+                if (!version.isDelete()) {
+                    return new ArchivedItem(placementKey, version.item());
+                }
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,24 @@
+package dev.stator.storage.archive.read;
+
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Manifests;
+import java.io.IOException;
+
+/** The latest manifest that a reader has seen. */
+final class LatestManifest {
+    private final Manifests manifests;
+    private Manifest manifest = Manifest.NONE;
+
+    LatestManifest(Epoch epoch) {
+        this.manifests = new Manifests(epoch);
+    }
+
+    Manifest get() {
+        return manifest;
+    }
+
+    void refresh() throws IOException {
+        manifest = manifests.latestAbove(manifest.head().number()).orElse(manifest);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.stator.storage.archive.read;
+
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.archive.layer.LayerCursor;
+import dev.stator.storage.archive.layer.Rank;
+import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.KeySlices;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Span;
+import dev.stator.storage.archive.manifest.TableHistory;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Says which versions of a table a read takes from the layers of one manifest.
+ *
+ * @param floors by the first key of each slice of the table
+ */
+record Selection(
+        TableId table, NavigableMap<PlacementKey, Long> floors, long rankMax, long microsMax) {
+
+    /** Finds the selection in a manifest. */
+    interface Source {
+        Selection in(Manifest manifest, KeyRange range) throws NotRestorableException;
+    }
+
+    static Selection at(Manifest manifest, TableId id, KeyRange range, long micros)
+            throws NotRestorableException {
+        TableHistory table =
+                manifest.table(id)
+                        .orElseThrow(() -> new NotRestorableException("the archive has no table " + id));
+        String moment = "the moment " + Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+        if (!table.keeps(micros)) {
+            throw new NotRestorableException("the archive no longer keeps " + moment + " of " + id);
+        }
+        List<Span> spans = table.spans().stream().filter(span -> span.contains(micros)).toList();
+        NavigableMap<PlacementKey, Long> floors = new TreeMap<>();
+        for (var slice : KeySlices.within(KeySlices.of(spans, Span::range), range).entrySet()) {
+            if (slice.getValue().isEmpty()) {
+                throw new NotRestorableException("no window of " + id + " has " + moment);
+            }
+            floors.put(
+                    slice.getKey(),
+                    slice.getValue().stream().mapToLong(Span::floor).max().orElseThrow());
+        }
+        return new Selection(id, floors, Long.MAX_VALUE, micros);
+    }
+
+    /** Keys that the group has given away since must be in chains that go on from its floor. */
+    static Selection atLsn(TableHistory table, Chain chain, KeyRange range, long lsn)
+            throws NotRestorableException {
+        Span span = chain.span();
+        if (span == null || lsn > chain.reachedLsn() || !gives(chain, span.floor(), lsn)) {
+            throw notAt(chain.group(), lsn);
+        }
+        if (!span.range().contains(range)) {
+            List<KeyRange> ranges = new ArrayList<>();
+            for (Chain other : table.chains()) {
+                if (other.span() != null && gives(other, span.floor(), lsn)) {
+                    ranges.add(other.span().range());
+                }
+            }
+            if (KeySlices.within(KeySlices.of(ranges, Function.identity()), range).values().stream()
+                    .anyMatch(List::isEmpty)) {
+                throw notAt(chain.group(), lsn);
+            }
+        }
+        NavigableMap<PlacementKey, Long> floors = new TreeMap<>();
+        floors.put(PlacementKey.FIRST, span.floor());
+        return new Selection(table.id(), floors, Rank.ofBase(lsn), Long.MAX_VALUE);
+    }
+
+    private static boolean gives(Chain chain, long floor, long lsn) {
+        return chain.span() != null
+                && chain.span().floor() == floor
+                && lsn >= Math.max(Rank.lsn(floor), chain.exactFromLsn());
+    }
+
+    static NotRestorableException notAt(GroupId group, long lsn) {
+        return new NotRestorableException("the archive does not give " + group + " at LSN " + lsn);
+    }
+
+    long floorOf(PlacementKey key) {
+        return Objects.requireNonNull(floors.floorEntry(key)).getValue();
+    }
+
+    boolean takes(LayerCursor version, long floor) {
+        return version.rank() <= rankMax
+                && version.timestampMicros() <= microsMax
+                && Rank.counts(version.rank(), floor);
+    }
+}
