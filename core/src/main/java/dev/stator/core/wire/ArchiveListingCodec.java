@@ -22,7 +22,8 @@ final class ArchiveListingCodec {
                             Finding.Kind.COPIES_DIFFER,
                             Finding.Kind.OBJECT_MISSING,
                             Finding.Kind.OBJECT_ALTERED,
-                            Finding.Kind.CONTRADICTED));
+                            Finding.Kind.CONTRADICTED,
+                            Finding.Kind.TOO_LARGE));
 
     private ArchiveListingCodec() {}
 

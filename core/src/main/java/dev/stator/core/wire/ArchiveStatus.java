@@ -182,7 +182,9 @@ public record ArchiveStatus(
             /** An object fails its checks, or does not belong where it lies. */
             OBJECT_ALTERED,
             /** The scrub has found that the archive differs from replicas that agree. */
-            CONTRADICTED
+            CONTRADICTED,
+            /** A table does not fit into the archive's bound of size, and is given up. */
+            TOO_LARGE
         }
     }
 

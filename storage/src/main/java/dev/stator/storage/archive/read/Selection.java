@@ -14,10 +14,14 @@ import dev.stator.storage.archive.manifest.TableHistory;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -27,6 +31,9 @@ import java.util.function.Function;
  */
 record Selection(
         TableId table, NavigableMap<PlacementKey, Long> floors, long rankMax, long microsMax) {
+
+    /** How long after a table's end its last log objects may still come. */
+    private static final long LAST_MARKS_MICROS = TimeUnit.MINUTES.toMicros(10);
 
     /** Finds the selection in a manifest. */
     interface Source {
@@ -42,17 +49,30 @@ record Selection(
         if (!table.keeps(micros)) {
             throw new NotRestorableException("the archive no longer keeps " + moment + " of " + id);
         }
-        List<Span> spans = table.spans().stream().filter(span -> span.contains(micros)).toList();
+        long ended = table.retention().endedMicros();
+        boolean grows =
+                table.retention().exceededBytes() == 0
+                        && (ended == 0 || manifest.head().publishedMicros() < ended + LAST_MARKS_MICROS);
         NavigableMap<PlacementKey, Long> floors = new TreeMap<>();
-        for (var slice : KeySlices.within(KeySlices.of(spans, Span::range), range).entrySet()) {
-            if (slice.getValue().isEmpty()) {
+        SortedMap<PlacementKey, List<Span>> slices = KeySlices.within(KeySlices.of(table.spans(), Span::range), range);
+        for (var slice : slices.entrySet()) {
+            List<Span> spans = slice.getValue();
+            OptionalLong floor = spans.stream().filter(span -> span.contains(micros)).mapToLong(Span::floor).max();
+            if (floor.isPresent()) {
+                floors.put(slice.getKey(), floor.getAsLong());
+            } else if (!grows || isPassed(spans, micros)) {
                 throw new NotRestorableException("no window of " + id + " has " + moment);
             }
-            floors.put(
-                    slice.getKey(),
-                    slice.getValue().stream().mapToLong(Span::floor).max().orElseThrow());
+        }
+        if (floors.size() < slices.size()) {
+            throw new NotRestorableException("the window of " + id + " has not reached " + moment, true);
         }
         return new Selection(id, floors, Long.MAX_VALUE, micros);
+    }
+
+    /** Returns whether the newest span of a slice begins after the moment. */
+    private static boolean isPassed(List<Span> spans, long micros) {
+        return spans.stream().max(Comparator.comparingLong(Span::floor)).filter(span -> span.fromMicros() > micros).isPresent();
     }
 
     /** Keys that the group has given away since must be in chains that go on from its floor. */
