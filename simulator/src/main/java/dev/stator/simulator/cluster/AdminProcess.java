@@ -1,5 +1,7 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.autoadmin.context.ArchivePort;
+import java.util.Optional;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
@@ -71,6 +73,11 @@ final class AdminProcess {
         @Override
         public void levelInForce(int level) {
             process.node().cluster().versions().tell(process.node(), level);
+        }
+
+        @Override
+        public Optional<ArchivePort> archive() {
+            return process.archive().map(port -> port);
         }
 
         /** Some machines are full, nearly full or busy, by their identities. */

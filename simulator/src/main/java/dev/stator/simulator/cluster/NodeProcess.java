@@ -60,6 +60,7 @@ final class NodeProcess {
     private final StoreProcess storeProcess;
     private final TableNews tableNews;
     private final MemDs memDs;
+    private final Optional<ArchiveProcess> archive;
     private final AdminProcess admin;
     private final RouterProcess router;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
@@ -109,6 +110,7 @@ final class NodeProcess {
                         Address.memDs(node.id()),
                         node.cluster().network()::send,
                         tableNews::changed);
+        this.archive = node.cluster().archive().map(given -> new ArchiveProcess(this, given));
         this.admin = new AdminProcess(this);
         this.router = new RouterProcess(this);
     }
@@ -212,6 +214,7 @@ final class NodeProcess {
             shard.know(node.known().nodes());
         }
         memDs.become(node.known().nodes());
+        archive.ifPresent(ArchiveProcess::start);
         admin.start();
         router.start();
         deliverLate(node.forgotten().lateRequests());
@@ -256,6 +259,10 @@ final class NodeProcess {
 
     RouterProcess router() {
         return router;
+    }
+
+    Optional<ArchiveProcess> archive() {
+        return archive;
     }
 
     AdminProcess admin() {

@@ -97,6 +97,7 @@ public final class SimulatedCluster {
     private final Simulation simulation;
     private final Setup setup;
     private Optional<SimulatedScrub> scrub = Optional.empty();
+    private Optional<SimulatedArchive> archive = Optional.empty();
     private final SplittableRandom random;
     private final SimulatedNetwork network;
     private final ClusterObserver observer;
@@ -179,6 +180,15 @@ public final class SimulatedCluster {
 
     Optional<SimulatedScrub> scrub() {
         return scrub;
+    }
+
+    /** Gives the nodes an archive. None may have started yet. */
+    public void addArchive(SimulatedArchive added) {
+        archive = Optional.of(added);
+    }
+
+    Optional<SimulatedArchive> archive() {
+        return archive;
     }
 
     public Setup setup() {

@@ -159,6 +159,8 @@ public enum RareEvent {
     INDEX_REPAIRED("a partition has repaired an index from its items"),
     SCRUB_MET_DAMAGE("the scrub meets a row that fails its checksum"),
     SCRUB_HEALED("the scrub heals a row that was wrong behind its checksum"),
+    OBJECT_STORE_AWAY("a node cannot reach the object store"),
+    OBJECT_STORE_ANSWER_LOST("a call to the object store gets no answer"),
     INDEX_CHANGE_UNKNOWN("whether an index is made or deleted stays unknown at first");
 
     private final String description;

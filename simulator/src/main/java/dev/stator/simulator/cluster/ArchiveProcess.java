@@ -1,0 +1,65 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveStatus;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** The threads of one run of a node that use the archive, as its auto-admin sees them. */
+final class ArchiveProcess implements ArchivePort {
+    private final NodeProcess process;
+    private final SimulatedArchive archive;
+    private final SplittableRandom random;
+    private @Nullable ArchiveAssignment assignment;
+    private Optional<ArchiveStatus> status = Optional.empty();
+
+    ArchiveProcess(NodeProcess process, SimulatedArchive archive) {
+        this.process = process;
+        this.archive = archive;
+        this.random = process.node().simulation().split();
+    }
+
+    void start() {}
+
+    @Override
+    public boolean archivesAll() {
+        return archive.archivesAll();
+    }
+
+    @Override
+    public String location() {
+        return "simulated";
+    }
+
+    @Override
+    public void obey(ArchiveOrders orders) {}
+
+    @Override
+    public ArchiveReport report() {
+        return ArchiveReport.NONE;
+    }
+
+    @Override
+    public long newToken() {
+        return random.nextLong();
+    }
+
+    @Override
+    public void assign(ArchiveAssignment next) {
+        assignment = next;
+    }
+
+    @Override
+    public void dismiss() {
+        assignment = null;
+    }
+
+    @Override
+    public Optional<ArchiveStatus> status() {
+        return status;
+    }
+}

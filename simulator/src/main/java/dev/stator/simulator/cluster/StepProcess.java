@@ -1,0 +1,63 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.util.function.LongSupplier;
+
+/** A thread of a node that runs one blocking step after the other against the object store. */
+final class StepProcess {
+    /** What a step takes besides its calls. */
+    private static final long STEP_NANOS = 200_000;
+
+    private final NodeProcess process;
+    private final SimulatedObjectStore.Client client;
+    private LongSupplier step = () -> STEP_NANOS;
+
+    /** Rises with every planned step; only the latest one runs. */
+    private long planned;
+
+    private long busyUntilNanos;
+    private boolean isWoken;
+
+    StepProcess(NodeProcess process, SimulatedObjectStore store) {
+        this.process = process;
+        this.client = store.connect(process.node().id());
+    }
+
+    /** Returns the store as this thread reaches it. */
+    ObjectStore store() {
+        return client;
+    }
+
+    /**
+     * @param each does one step, and returns for how many nanoseconds to wait unless it is woken
+     */
+    void start(LongSupplier each) {
+        step = each;
+        plan(0);
+    }
+
+    /** Runs the next step as soon as the present one has ended. */
+    void wake() {
+        if (!isWoken) {
+            isWoken = true;
+            plan(0);
+        }
+    }
+
+    private void plan(long waitNanos) {
+        long own = ++planned;
+        long busyNanos = Math.max(0, busyUntilNanos - process.node().simulation().nowNanos());
+        process.after(busyNanos + waitNanos, () -> run(own));
+    }
+
+    private void run(long own) {
+        if (own != planned) {
+            return;
+        }
+        isWoken = false;
+        long waitNanos = step.getAsLong();
+        busyUntilNanos =
+                process.node().simulation().nowNanos() + STEP_NANOS + client.takeSpentNanos();
+        plan(isWoken ? 0 : waitNanos);
+    }
+}
