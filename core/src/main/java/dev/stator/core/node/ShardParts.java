@@ -4,6 +4,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.hosting.HostedReplicas;
 import dev.stator.core.node.leadership.HandOver;
+import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.replica.Backlogs;
 import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.node.replica.ReplicaHost;
@@ -15,6 +16,7 @@ import dev.stator.core.node.split.KeyOwnership;
 import dev.stator.core.node.split.SplitApplier;
 import dev.stator.core.node.split.SplitHost;
 import dev.stator.core.node.split.SplitRequests;
+import dev.stator.core.node.spool.Bases;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage;
@@ -46,6 +48,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
     final HostedReplicas replicas;
     final HandOver handOver;
     final @Nullable Scrubber scrubber;
+    final @Nullable Bases bases;
     private final Backlogs backlogs;
 
     private final SequencedSet<ReplicaStorage> defective = new LinkedHashSet<>();
@@ -63,6 +66,8 @@ final class ShardParts implements ReplicaHost, SplitHost {
         this.replicas =
                 new HostedReplicas(shard, this, ownership, snapshots.receiver(), reports.routes());
         this.handOver = new HandOver(shard, replicas.all());
+        SpoolPort spool = shard.spool();
+        this.bases = spool == null ? null : new Bases(shard, spool, replicas.byGroup());
         this.scrubber =
                 shard.port()
                         .scrub()
@@ -84,6 +89,9 @@ final class ShardParts implements ReplicaHost, SplitHost {
         splitRequests.advance();
         if (scrubber != null) {
             scrubber.advance();
+        }
+        if (bases != null && replicas.isStarted()) {
+            bases.advance();
         }
         for (HostedReplica replica : unflushed) {
             shard.wake(replica);

@@ -8,8 +8,11 @@ import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.node.scrub.Scrubber;
+import dev.stator.core.node.spool.Bases;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.IndexMessage;
@@ -267,6 +270,19 @@ public final class StorageShard {
         shard.peers().become(nodes);
     }
 
+    /** Gives the spool the marks of the shard's leaders; see {@link Marks#markAll}. */
+    public void mark(long wantedMicros, long now) {
+        shard.beginEvent(now);
+        replicas.markAll(wantedMicros);
+    }
+
+    /** Takes the present orders for bases of the shard's groups. */
+    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+        if (parts.bases != null) {
+            parts.bases.obey(orders, listener);
+        }
+    }
+
     /** Lets time pass. Call it when {@link #idleNanos} have elapsed. */
     public void onTick(long now) {
         shard.beginEvent(now);
@@ -288,6 +304,9 @@ public final class StorageShard {
         if (parts.scrubber != null) {
             parts.scrubber.onTick();
         }
+        if (parts.bases != null) {
+            parts.bases.onTick();
+        }
         shard.sweepItemCaches();
         parts.reports.onTick(replicas.byGroup(), now);
     }
@@ -302,6 +321,7 @@ public final class StorageShard {
                 !shard.checkpoints().isEmpty()
                         || !parts.snapshots.isIdle()
                         || (parts.scrubber != null && !parts.scrubber.isIdle())
+                        || (parts.bases != null && !parts.bases.isIdle())
                         || parts.reports.routes().hasNews();
         return busy ? ShardContext.TICK_NANOS : Math.max(idle, ShardContext.TICK_NANOS);
     }

@@ -4,7 +4,7 @@
  *
  * <p>Each subpackage uses only those before it in this order: {@code port}, {@code log}, {@code
  * context}, {@code recovery}, {@code replica}, {@code split}, {@code snapshot}, {@code leadership},
- * {@code report}, {@code hosting}.
+ * {@code report}, {@code spool}, {@code hosting}.
  */
 @NullMarked
 package dev.stator.core.node;

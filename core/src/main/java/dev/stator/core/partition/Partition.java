@@ -29,6 +29,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -689,6 +690,16 @@ public final class Partition {
      */
     public long timestampsAheadMillis() {
         return writes.timestamps().aheadMillis();
+    }
+
+    /**
+     * Returns a time, the wanted one at most, up to which all changes lie at or below {@link
+     * #committedLsn}; see {@link Timestamps}. It is empty where another leader may take writes for
+     * these keys: without a lease, and while a split is proposed.
+     */
+    public OptionalLong settle(long wantedMicros) {
+        boolean isAlone = serving.servesAll() && !splitProposer.isProposed();
+        return isAlone ? OptionalLong.of(writes.settle(wantedMicros)) : OptionalLong.empty();
     }
 
     /** The leader, as far as this replica knows. */

@@ -131,6 +131,11 @@ public interface PartitionHost {
     /** The wall clock in milliseconds since 1970, for the timestamps of items. */
     long wallClockMillis();
 
+    /** Returns the latest time that a leader may have settled by now; zero without an archive. */
+    default long maySettleMicros() {
+        return 0;
+    }
+
     /** Whether the deadline of the call has passed, so that nobody waits for its answer. */
     default boolean hasGivenUp(Caller caller) {
         return false;

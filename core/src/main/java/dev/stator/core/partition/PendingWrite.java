@@ -14,6 +14,7 @@ final class PendingWrite {
     private final Answer answer;
     private @Nullable List<Answer> dependent;
     private boolean committed;
+    private long timestampMicros = Long.MAX_VALUE;
 
     /** An answer that waits, and whom it is for. */
     record Answer(Caller caller, Served response) {}
@@ -39,6 +40,15 @@ final class PendingWrite {
 
     Answer answer() {
         return answer;
+    }
+
+    /** Returns the timestamp of the change, or {@code Long.MAX_VALUE} if no item changes. */
+    long timestampMicros() {
+        return timestampMicros;
+    }
+
+    void changesAt(long micros) {
+        timestampMicros = micros;
     }
 
     /** Adds the answer to a write that was evaluated on this one's image and changes nothing. */

@@ -92,6 +92,15 @@ final class PreparedItems {
         held.clear();
     }
 
+    /** Returns the lowest timestamp of a transaction, or {@code Long.MAX_VALUE} without one. */
+    long oldestMicros() {
+        long oldest = Long.MAX_VALUE;
+        for (Held each : held.values()) {
+            oldest = Math.min(oldest, each.mark.timestampMicros());
+        }
+        return oldest;
+    }
+
     boolean full() {
         return held.size() >= Bounds.PREPARED_ITEMS_MAX;
     }

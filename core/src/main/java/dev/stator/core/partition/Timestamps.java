@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  * rises, and the latest delete stands for all items that are not there. So a clock that was ahead
  * leaves them ahead until the time has come. Transactions on such items are refused, since they
  * would carry the timestamp into other partitions.
+ *
+ * <p>No new timestamp is at or below the <i>settled time</i>, which marks have promised to the
+ * archive. A new leader does not know the marks of earlier ones, and takes the latest time that
+ * they can have settled. A clock that falls far below the settled time ends the promise, since
+ * keeping it would stop all transactions until the clock has caught up.
  */
 final class Timestamps {
     private static final long SKEW_MICROS =
@@ -28,6 +33,8 @@ final class Timestamps {
     /** The highest timestamp that this replica has given or checked. */
     private long maxSeenMicros;
 
+    private long settledMicros;
+
     Timestamps(PartitionHost host, GroupId group) {
         this.host = host;
         this.group = group;
@@ -39,7 +46,8 @@ final class Timestamps {
 
     /** Returns one that is later than the item's, and than that of every item that is no more. */
     long next(@Nullable StoredItem before) {
-        long next = Math.max(nowMicros(), maxDeleteMicros + 1);
+        long nowMicros = nowMicros();
+        long next = Math.max(nowMicros, Math.max(maxDeleteMicros, settledAt(nowMicros)) + 1);
         if (before != null) {
             next = Math.max(next, before.timestampMicros() + 1);
         }
@@ -62,7 +70,22 @@ final class Timestamps {
         if (timestampMicros <= itemMicros) {
             return new Untimely(itemMicros);
         }
-        return Math.abs(timestampMicros - nowMicros) <= SKEW_MICROS ? null : new Untimely(0);
+        if (Math.abs(timestampMicros - nowMicros) > SKEW_MICROS) {
+            return new Untimely(0);
+        }
+        return timestampMicros <= settledAt(nowMicros) ? new Untimely(settledMicros) : null;
+    }
+
+    /** Gives and accepts no timestamp up to this one from now on. */
+    void settle(long micros) {
+        settledMicros = Math.max(settledAt(nowMicros()), micros);
+    }
+
+    private long settledAt(long nowMicros) {
+        if (settledMicros - nowMicros >= SKEW_MICROS) {
+            settledMicros = 0;
+        }
+        return settledMicros;
     }
 
     private Refused ahead(long micros) {

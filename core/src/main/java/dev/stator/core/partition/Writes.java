@@ -98,6 +98,18 @@ final class Writes {
     /** This replica has read its group's rows. */
     void beginLeadership(List<Command.Prepared> found) {
         prepared.load(found, host.wallClockMillis());
+        timestamps.settle(host.maySettleMicros());
+    }
+
+    /** Settles the latest time up to the wanted one that lies below every uncommitted change. */
+    long settle(long wantedMicros) {
+        long oldestMicros = prepared.oldestMicros();
+        for (PendingWrite write : proposed) {
+            oldestMicros = Math.min(oldestMicros, write.timestampMicros());
+        }
+        long settledMicros = Math.min(wantedMicros, oldestMicros - 1);
+        timestamps.settle(settledMicros);
+        return settledMicros;
     }
 
     /** What is said to a read of a transaction; null where nothing stands against it. */
@@ -354,6 +366,7 @@ final class Writes {
         PendingWrite write = propose(queue, caller, command, FINISHED);
         if (write != null) {
             prepared.finishProposed(held, write.lsn());
+            write.changesAt(timestamp);
             changed(queue, write, image, effect);
             if (image == null) {
                 timestamps.deleted(timestamp);
@@ -417,6 +430,7 @@ final class Writes {
                         effect.map(then -> answer.inCollectionOf(then.collectionBytes()))
                                 .orElse(answer));
         if (write != null) {
+            write.changesAt(timestamp);
             changed(queue, write, image, effect);
             if (image == null) {
                 timestamps.deleted(timestamp);

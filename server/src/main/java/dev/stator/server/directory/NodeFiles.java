@@ -9,6 +9,7 @@ import dev.stator.server.runtime.FreeSpace;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.Room;
 import dev.stator.server.runtime.SpaceKeeper;
+import dev.stator.server.runtime.SpoolDirectory;
 import dev.stator.server.runtime.StreamProperties;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
@@ -353,15 +354,25 @@ public final class NodeFiles implements AutoCloseable {
         return Backlog.open(directory, changes, onLoss);
     }
 
+    /** Returns the place of the spool, whose budget is computed like that of the change log. */
+    public SpoolDirectory spoolDirectory() {
+        long budgetBytes = areInMemory() ? 0 : budgetBytes(SpoolDirectory.NAME);
+        return new SpoolDirectory(failingDisk, room, freeSpace, budgetBytes);
+    }
+
     private long changesBudgetBytes() {
-        if (areInMemory()) {
-            return CHANGES_IN_MEMORY_BYTES;
-        }
+        return areInMemory()
+                ? CHANGES_IN_MEMORY_BYTES
+                : budgetBytes(CHANGES_DIRECTORY, BACKLOG_DIRECTORY);
+    }
+
+    private long budgetBytes(String... directories) {
         try {
-            return ChangesBudget.bytes(
-                    DiskSpace.of(path.get()),
-                    ChangesBudget.takenBytes(path.get().resolve(CHANGES_DIRECTORY))
-                            + ChangesBudget.takenBytes(path.get().resolve(BACKLOG_DIRECTORY)));
+            long takenBytes = 0;
+            for (String directory : directories) {
+                takenBytes += ChangesBudget.takenBytes(path.orElseThrow().resolve(directory));
+            }
+            return ChangesBudget.bytes(DiskSpace.of(path.orElseThrow()), takenBytes);
         } catch (IOException e) {
             return ChangeLogOptions
                     .BUDGET_BYTES_MIN; // Unknown free space must not prevent the start.

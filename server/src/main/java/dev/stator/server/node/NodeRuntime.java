@@ -22,6 +22,7 @@ import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.NodeScrub;
+import dev.stator.server.runtime.NodeSpool;
 import dev.stator.server.runtime.OwnReplicas;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.ShardRunner;
@@ -90,6 +91,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final NodeStorage storage;
     private final StatusQuery statusQuery;
     private final NodeScrub scrub;
+    private final Optional<NodeSpool> spool;
     private final FileScrub fileScrub;
     private final Optional<FreeSpace> freeSpace;
 
@@ -116,6 +118,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.onFailure = onFailure;
         this.scrub =
                 new NodeScrub(plan.scrub().sharedBy(plan.shards()), files.evidence(), this::nameOf);
+        this.spool = plan.archive().filter(_ -> files.hostReplicas()).map(_ -> openSpool());
         List<EventLoop> loops = new ArrayList<>();
         for (int i = 0; i < plan.shards(); i++) {
             EventLoop loop = new EventLoop(threads.apply("shard-" + i), this::fail);
@@ -126,7 +129,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                 .ifPresent(last ->
                         shards.forEach(shard -> shard.logged().logsLostUpTo(new GroupId(last))));
         boolean hasReplacedDisk = files.lastGroupLost().isPresent();
-        this.stores = NodeStorage.Stores.open(plan, files, LOG);
+        this.stores = NodeStorage.Stores.open(plan, files, spool, LOG);
         this.storage = new NodeStorage(plan, files, stores, shards, this::fail, LOG);
         this.fileScrub =
                 new FileScrub(
@@ -145,6 +148,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                         UsageGauge.of(freeSpace, loops),
                         new OwnReplicas(plan.self(), shards, fileScrub, files::featureLevel));
         this.statusQuery = new StatusQuery(plan, shards, control, storage, hasReplacedDisk);
+    }
+
+    private NodeSpool openSpool() {
+        return new NodeSpool(
+                plan, files.spoolDirectory(), files.runs().name(), files::featureLevel, shards);
     }
 
     private ShardSetup shardSetup(int index) {
@@ -168,6 +176,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         storage.start();
         control.start();
         fileScrub.start();
+        spool.ifPresent(NodeSpool::start);
         Map<Long, StorePosition> positions = stores.store().appliedPositions();
         Optional<ReplicaDescriptor> system =
                 files.hostReplicas() ? SystemReplica.of(plan) : Optional.empty();
@@ -187,6 +196,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public Optional<NodeScrub> scrub() {
         return Optional.of(scrub);
+    }
+
+    @Override
+    public Optional<NodeSpool> spool() {
+        return spool;
     }
 
     private String nameOf(NodeId node) {
@@ -520,5 +534,6 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         control.close();
         fileScrub.close();
         storage.close();
+        spool.ifPresent(NodeSpool::close);
     }
 }

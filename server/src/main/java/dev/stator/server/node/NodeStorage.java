@@ -3,6 +3,7 @@ package dev.stator.server.node;
 import dev.stator.core.store.StorePosition;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.runtime.NodePlan;
+import dev.stator.server.runtime.NodeSpool;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.ShardRunner;
 import dev.stator.server.runtime.SpaceKeeper;
@@ -57,9 +58,9 @@ final class NodeStorage {
     private final StoreReaders readers;
     private final ExecutorService copiers;
 
-    /** The store and the change log. They are opened first, because recovering shards use them. */
-    record Stores(PartitionStore store, ChangeLog changes) {
-        static Stores open(NodePlan plan, NodeFiles files, Logger logger) throws IOException {
+    /** The files that are opened first, because recovering shards use them. */
+    record Stores(PartitionStore store, ChangeLog changes, Optional<NodeSpool> spool) {
+        static Stores open(NodePlan plan, NodeFiles files, Optional<NodeSpool> spool, Logger logger) throws IOException {
             PartitionStore store = files.openStore(plan.memory());
             ChangeLog changes =
                     orClose(
@@ -67,7 +68,7 @@ final class NodeStorage {
                                     files.openChanges(
                                             loss -> logger.error("{}: {}", plan.name(), loss)),
                             store::close);
-            return new Stores(store, changes);
+            return new Stores(store, changes, spool);
         }
     }
 
@@ -90,7 +91,7 @@ final class NodeStorage {
         this.onFailure = onFailure;
         this.logger = logger;
         this.replay = new WalReplay(shards);
-        this.events = new StorageEvents(shards, files.freeSpace());
+        this.events = new StorageEvents(shards, files.freeSpace(), stores.spool());
         this.store = stores.store();
         this.changes = stores.changes();
         this.log = orClose(this::openLog, changes::close, store::close);

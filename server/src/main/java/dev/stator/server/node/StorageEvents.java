@@ -2,6 +2,7 @@ package dev.stator.server.node;
 
 import dev.stator.replication.GroupId;
 import dev.stator.server.runtime.FreeSpace;
+import dev.stator.server.runtime.NodeSpool;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.ShardRunner;
 import dev.stator.server.runtime.StoreLoop;
@@ -15,11 +16,13 @@ import java.util.Optional;
 final class StorageEvents implements RecordLog.Listener, StoreLoop.Listener {
     private final List<ShardRunner> shards;
     private final Optional<FreeSpace> freeSpace;
+    private final Optional<NodeSpool> spool;
 
     /**
      * @param freeSpace empty if the files are in memory
      */
-    StorageEvents(List<ShardRunner> shards, Optional<FreeSpace> freeSpace) {
+    StorageEvents(List<ShardRunner> shards, Optional<FreeSpace> freeSpace, Optional<NodeSpool> spool) {
+        this.spool = spool;
         this.shards = shards;
         this.freeSpace = freeSpace;
     }
@@ -47,6 +50,11 @@ final class StorageEvents implements RecordLog.Listener, StoreLoop.Listener {
     @Override
     public void flushed(Map<Long, Long> lsns) {
         shards.forEach(shard -> shard.onFlushed(lsns));
+    }
+
+    @Override
+    public void flushSpool() {
+        spool.ifPresent(NodeSpool::flush);
     }
 
     @Override

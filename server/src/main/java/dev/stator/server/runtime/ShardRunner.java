@@ -9,11 +9,14 @@ import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
+import dev.stator.core.node.spool.Bases;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
+import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -27,6 +30,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.server.transport.Transport;
+import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.changelog.ChangeVisitor;
@@ -56,7 +60,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs one shard of a storage node: its loop, and the way of its effects to network, WAL and store.
  */
-public final class ShardRunner implements ShardPort, EventLoop.Owner {
+public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.Shard {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
 
     private static final PartitionResponse TOO_BUSY =
@@ -100,6 +104,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
 
         /** Returns empty if the node has no scrub. */
         default Optional<NodeScrub> scrub() {
+            return Optional.empty();
+        }
+
+        /** Returns empty if the node has no archive. */
+        default Optional<NodeSpool> spool() {
             return Optional.empty();
         }
 
@@ -292,6 +301,19 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
         return told;
     }
 
+    @Override
+    public void mark(long wantedMicros, Runnable then) {
+        loop.execute(() -> {
+            shard.mark(wantedMicros, loop.nowNanos());
+            then.run();
+        });
+    }
+
+    @Override
+    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+        resume(() -> shard.orderBases(orders, listener));
+    }
+
     public void close() {
         loop.close();
     }
@@ -355,6 +377,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner {
     @Override
     public Optional<ScrubPort> scrub() {
         return scrub.map(ScrubPort.class::cast);
+    }
+
+    @Override
+    public Optional<SpoolPort> spool() {
+        return node.spool().map(spool -> new ShardSpool(spool, scrub.orElseThrow(), this::resume));
     }
 
     @Override

@@ -50,7 +50,8 @@ import java.util.function.Consumer;
  * full, and then {@link #keepsUp} tells that no more should come.
  *
  * <p>The node's change log is given its entries as they come. It is flushed after the store, before
- * any shard hears of the flush; so what is told to be on disk is in both.
+ * any shard hears of the flush; so what is told to be on disk is in both. The same holds for
+ * the spool.
  *
  * <p>Damage that no shard has a replica for is forgotten. The files of a damaged store can go once
  * every shard has started, and a flush has no void position and no damage.
@@ -136,6 +137,9 @@ public final class StoreLoop implements AutoCloseable {
         default long spareBytes() {
             return Long.MAX_VALUE;
         }
+
+        /** Makes durable what the node's spool was given. The flushing thread calls it. */
+        default void flushSpool() {}
 
         /** How many shards there are. */
         int shards();
@@ -542,6 +546,7 @@ public final class StoreLoop implements AutoCloseable {
                 store.whole();
             }
             changes.flush();
+            listener.flushSpool();
             submit(new Flushed(lsns, askedFor));
             tidy();
         });

@@ -36,11 +36,13 @@ final class ArchiveProcess implements ArchivePort {
     }
 
     @Override
-    public void obey(ArchiveOrders orders) {}
+    public void obey(ArchiveOrders orders) {
+        process.spool().orElseThrow().obey(orders);
+    }
 
     @Override
     public ArchiveReport report() {
-        return ArchiveReport.NONE;
+        return process.spool().orElseThrow().report();
     }
 
     @Override

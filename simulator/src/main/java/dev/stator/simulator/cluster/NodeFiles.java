@@ -24,6 +24,7 @@ final class NodeFiles {
 
     private static final String CHANGES_DIRECTORY = "changes";
     private static final String BACKLOG_DIRECTORY = "backlog";
+    private static final String SPOOL_DIRECTORY = "spool";
 
     /** Small files, so that they are sealed; nothing is deleted. */
     private static final ChangeLogOptions CHANGES_OPTIONS =
@@ -90,6 +91,14 @@ final class NodeFiles {
                 loss -> {
                     throw new IllegalStateException(loss);
                 });
+    }
+
+    boolean hasSpool() throws IOException {
+        return disk.list().contains(SPOOL_DIRECTORY);
+    }
+
+    Disk openSpool() throws IOException {
+        return disk.subdirectory(SPOOL_DIRECTORY);
     }
 
     Backlog openBacklog(ChangeLog changes) throws IOException {

@@ -56,6 +56,7 @@ final class NodeProcess {
     private final ChangeLog changes;
     private final Optional<Backlog> backlog;
     private final List<ShardProcess> shards = new ArrayList<>();
+    private final Optional<SpoolProcess> spool;
     private final WalProcess wal;
     private final StoreProcess storeProcess;
     private final TableNews tableNews;
@@ -78,6 +79,8 @@ final class NodeProcess {
         this.node = node;
         this.files = files;
         this.store = store;
+        this.spool =
+                node.cluster().archive().map(given -> new SpoolProcess(this, files, given, shards));
         for (int i = 0; i < node.cluster().setup().shards(); i++) {
             ShardSetup setup =
                     new ShardSetup(
@@ -215,6 +218,7 @@ final class NodeProcess {
         }
         memDs.become(node.known().nodes());
         archive.ifPresent(ArchiveProcess::start);
+        spool.ifPresent(SpoolProcess::start);
         admin.start();
         router.start();
         deliverLate(node.forgotten().lateRequests());
@@ -243,6 +247,11 @@ final class NodeProcess {
     /** Empty where members that lag get snapshots. */
     Optional<Backlog> backlog() {
         return backlog;
+    }
+
+    /** Returns empty if the cluster has no archive. */
+    Optional<SpoolProcess> spool() {
+        return spool;
     }
 
     ChangeLog changes() {

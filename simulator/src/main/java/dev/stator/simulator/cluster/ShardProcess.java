@@ -11,11 +11,14 @@ import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
+import dev.stator.core.node.spool.Bases;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
+import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
@@ -31,6 +34,7 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.plant.ShardGate;
 import dev.stator.simulator.plant.ShardPlant;
+import dev.stator.storage.archive.spool.Uploader;
 import dev.stator.storage.changelog.ChangeVisitor;
 import dev.stator.storage.store.CorruptStoreException;
 import dev.stator.storage.store.StoreReader;
@@ -52,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one shard of a node: gives it events with the time of the node's clock, lets it flush after
  * each batch of them, and takes its effects to network, WAL and store.
  */
-final class ShardProcess implements ShardPort {
+final class ShardProcess implements ShardPort, Uploader.Shard {
     /** Events that come within this time are one batch. */
     private static final long BATCH_NANOS_MAX = 100_000;
 
@@ -296,6 +300,23 @@ final class ShardProcess implements ShardPort {
 
     void checkpoint(GroupId group) {
         event(now -> shard.checkpoint(group, now));
+    }
+
+    @Override
+    public void mark(long wantedMicros, Runnable then) {
+        resume(() -> {
+            shard.mark(wantedMicros, process.clockNanos());
+            then.run();
+        });
+    }
+
+    @Override
+    public void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener) {
+        resume(() -> shard.orderBases(orders, listener));
+    }
+
+    private void resume(Runnable then) {
+        process.after(0, () -> event(now -> shard.resume(then, now)));
     }
 
     // ---- ShardPort
@@ -550,10 +571,13 @@ final class ShardProcess implements ShardPort {
                         scrub.portOf(
                                 then -> process.storeProcess().afterBatches(then),
                                 this::viewStore,
-                                then ->
-                                        process.after(
-                                                0, () -> event(now -> shard.resume(then, now))),
+                                this::resume,
                                 this::diskIsFull));
+    }
+
+    @Override
+    public Optional<SpoolPort> spool() {
+        return process.spool().map(spool -> spool.portOf(this::viewStore, this::resume));
     }
 
     @Override

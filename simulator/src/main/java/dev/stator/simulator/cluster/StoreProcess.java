@@ -270,6 +270,7 @@ final class StoreProcess {
         try {
             listener.durable(store.flush());
             process.changes().flush();
+            process.spool().ifPresent(SpoolProcess::flush);
             listener.changesDurable();
             process.changes().tidy(process.node().wallClockMillis(), lsns::containsKey);
             if (process.backlog().isPresent()) {

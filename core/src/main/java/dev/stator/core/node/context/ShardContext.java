@@ -6,6 +6,7 @@ import dev.stator.core.node.log.LogBudget;
 import dev.stator.core.node.log.LogTickets;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
+import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
@@ -15,6 +16,8 @@ import dev.stator.replication.Leases;
 import dev.stator.replication.Limits;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all parts of a shard share: its settings, the time of the current event, its port, and the
@@ -35,6 +38,7 @@ public final class ShardContext {
 
     private final ShardSetup setup;
     private final ShardPort port;
+    private final @Nullable SpoolPort spool;
     private final Address address;
     private final Leases leases;
     private final PeerWatch peers;
@@ -53,6 +57,7 @@ public final class ShardContext {
     public ShardContext(ShardSetup setup, ShardPort port, long nowNanos) {
         this.setup = setup;
         this.port = port;
+        this.spool = port.spool().orElse(null);
         this.nowNanos = nowNanos;
         this.lastCallId = setup.incarnation() << INCARNATION_SHIFT;
         this.address = new Address(setup.self(), Address.Role.STORAGE, setup.index());
@@ -126,6 +131,20 @@ public final class ShardContext {
 
     public ShardPort port() {
         return port;
+    }
+
+    /** Returns null if the node has no archive. */
+    public @Nullable SpoolPort spool() {
+        return spool;
+    }
+
+    /** Returns whether the table is archived. */
+    public boolean spools(long tableId) {
+        return spool != null && spool.intake().spools(tableId);
+    }
+
+    public long wallClockMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(port.wallClockMillis());
     }
 
     public Address address() {

@@ -2,12 +2,14 @@ package dev.stator.core.node.hosting;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.node.recovery.LoggedReplicas;
 import dev.stator.core.node.replica.HostedReplica;
 import dev.stator.core.node.replica.ReplicaHost;
 import dev.stator.core.node.report.RouteReporter;
 import dev.stator.core.node.snapshot.SnapshotReceiver;
 import dev.stator.core.node.split.KeyOwnership;
+import dev.stator.core.node.spool.Marks;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
@@ -40,6 +42,7 @@ public final class HostedReplicas {
     private final LoggedReplicas logged;
     private final Tombstones tombstones;
     private final AbsentReplicas absent;
+    private final Marks marks;
 
     private final NavigableMap<GroupId, HostedReplica> replicas = new TreeMap<>();
 
@@ -69,6 +72,7 @@ public final class HostedReplicas {
                         ownership,
                         group -> byId.containsKey(group) || receiver.keepsPartOf(group));
         this.absent = new AbsentReplicas(shard.port());
+        this.marks = new Marks(shard);
     }
 
     // ---- Look-up
@@ -104,6 +108,11 @@ public final class HostedReplicas {
         return absent;
     }
 
+    /** See {@link Marks#markAll}. */
+    public void markAll(long wantedMicros) {
+        marks.markAll(all(), wantedMicros);
+    }
+
     // ---- Start
 
     /**
@@ -119,7 +128,16 @@ public final class HostedReplicas {
         tombstones.start(logged.dropped(), logged.ended());
         receiver.start(positions);
         if (logged.completeChanges(positions)) {
-            shard.port().flushLog(() -> openAll(positions));
+            shard.port().flushLog(() -> completeSpool(positions));
+        } else {
+            completeSpool(positions);
+        }
+    }
+
+    private void completeSpool(Map<Long, StorePosition> positions) {
+        SpoolPort spool = shard.spool();
+        if (spool != null && logged.completeSpool(spool.intake(), positions)) {
+            spool.flush(() -> openAll(positions));
         } else {
             openAll(positions);
         }
@@ -250,12 +268,25 @@ public final class HostedReplicas {
     // ---- Dropping
 
     /**
-     * Drops the replica of a group, if there is one. Its stream records outlast it, so they are
-     * made durable first.
+     * Drops the replica of a group, if there is one. Its entries in the spool and its stream
+     * records outlast it, so they are made durable first.
      *
      * @param left what a later replica of the group must know; empty if the whole group ends
      */
     public void drop(GroupId group, Optional<ReplicaRecord.Left> left, Runnable afterwards) {
+        HostedReplica replica = byId.get(group);
+        if (replica == null) {
+            afterwards.run();
+            return;
+        }
+        if (left.isEmpty()) {
+            marks.markLast(replica);
+        }
+        replica.storage().afterSpoolFlush(() -> dropSpooled(group, left, afterwards));
+    }
+
+    private void dropSpooled(
+            GroupId group, Optional<ReplicaRecord.Left> left, Runnable afterwards) {
         HostedReplica replica = byId.get(group);
         Runnable then =
                 () -> {

@@ -173,7 +173,7 @@ public interface ShardPort {
         default void endsAt(long lsn) {}
     }
 
-    /** Makes durable all that the store and the change log were given so far. */
+    /** Makes durable all that the store, the change log and the spool were given so far. */
     void flushStore(Runnable then);
 
     /**
@@ -244,6 +244,11 @@ public interface ShardPort {
 
     /** Returns empty if the shard neither scrubs nor takes part in the scrubs of others. */
     default Optional<ScrubPort> scrub() {
+        return Optional.empty();
+    }
+
+    /** Returns empty if the node has no archive. */
+    default Optional<SpoolPort> spool() {
         return Optional.empty();
     }
 

@@ -5,10 +5,12 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.StreamEntry;
 import dev.stator.core.node.port.ShardPort;
+import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.GroupRanges;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.Limits;
@@ -16,6 +18,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.RecoveredReplica;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
@@ -183,6 +186,40 @@ public final class LoggedReplicas {
             }
         }
         return lacked;
+    }
+
+    /**
+     * Gives the spool the entries that the store has and the logs still hold, because a crash may
+     * have taken them from it. Entries below a log's base were durable in the spool before the cut.
+     *
+     * @return whether there were any
+     */
+    public boolean completeSpool(SpoolIntake spool, Map<Long, StorePosition> positions) {
+        boolean gave = false;
+        for (Logged known : replicas.values()) {
+            ReplicaDescriptor replica = known.descriptor;
+            StorePosition position = positions.get(replica.group().value());
+            if (position != null && spool.spools(replica.tableId())) {
+                List<LogEntry> entries = known.durable.entries(0, position.appliedLsn());
+                if (!entries.isEmpty() && isApplied(entries.getLast(), position)) {
+                    spool.giveAgain(replica.group(), new TableId(replica.tableId()), entries);
+                    gave = true;
+                }
+            }
+        }
+        return gave;
+    }
+
+    /**
+     * Returns whether an entry at or below the position is the one that the store has applied.
+     * After a power failure the log may end with entries that a later leader has replaced.
+     */
+    private static boolean isApplied(LogEntry entry, StorePosition position) {
+        try {
+            return PartitionState.decode(position.state()).appliedBallot().equals(entry.ballot());
+        } catch (MalformedEncodingException e) {
+            return false;
+        }
     }
 
     /** Returns whether the store has changes for a stream that the replica's log has lost. */

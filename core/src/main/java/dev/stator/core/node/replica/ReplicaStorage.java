@@ -6,6 +6,7 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.partition.ChangeReading;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
@@ -214,12 +215,31 @@ public final class ReplicaStorage implements PartitionHost {
         }
         StoreBatch batch = fitted.apply(effects);
         freshness.committed(entry.lsn(), entry.ballot());
+        SpoolPort spool = spool();
+        if (spool != null) { // First, so that the flush which has the batch has the entry too.
+            spool.intake().give(id(), descriptor.tableId(), entry);
+        }
         shard.port().applyToStore(batch);
         hasLogged |= batch.logged().isPresent();
         host.onTaken(replica, entry.lsn(), batch);
         Urgency urgency = partition.urgency();
         if (urgency != null) {
             hastenStore(urgency);
+        }
+    }
+
+    /** Returns null unless the replica's table is archived. */
+    private @Nullable SpoolPort spool() {
+        return shard.spools(descriptor.tableId()) ? shard.spool() : null;
+    }
+
+    /** Runs something, perhaps at once, when the spool has the applied entries durably. */
+    public void afterSpoolFlush(Runnable then) {
+        SpoolPort spool = spool();
+        if (spool == null) {
+            then.run();
+        } else {
+            spool.flush(then);
         }
     }
 
@@ -466,6 +486,12 @@ public final class ReplicaStorage implements PartitionHost {
     @Override
     public long wallClockMillis() {
         return shard.port().wallClockMillis();
+    }
+
+    @Override
+    public long maySettleMicros() {
+        SpoolPort spool = shard.spool();
+        return spool == null ? 0 : shard.wallClockMicros() - spool.settleLagMicros();
     }
 
     @Override

@@ -206,8 +206,17 @@ final class SnapshotSource {
                         new ShardPort.StoreScan(left.remove(), true, this),
                         this::readOn,
                         this::onDamage);
-            } else if (isStillWanted()) {
-                deliver(isFull ? StoreRange.after(rows.getLast().key()) : ABOVE_ALL_KEYS);
+            } else if (ended || isFull) {
+                deliverIfWanted(false);
+            } else {
+                // The receiver will count as a store of entries that its own spool never gets.
+                replica.storage().afterSpoolFlush(() -> deliverIfWanted(true));
+            }
+        }
+
+        private void deliverIfWanted(boolean isLast) {
+            if (isStillWanted()) {
+                deliver(isLast ? ABOVE_ALL_KEYS : StoreRange.after(rows.getLast().key()));
             }
         }
 

@@ -1,0 +1,63 @@
+package dev.stator.core.node.spool;
+
+import dev.stator.core.format.ArchiveRecord.Mark;
+import dev.stator.core.node.context.ShardContext;
+import dev.stator.core.node.port.SpoolPort;
+import dev.stator.core.node.replica.HostedReplica;
+import dev.stator.core.partition.Partition;
+import dev.stator.model.table.TableId;
+import java.util.Collection;
+import java.util.OptionalLong;
+
+/**
+ * Gives the spool the marks of a shard's leaders. A mark is no entry of the log, so an idle group
+ * stays asleep. {@link Partition#settle} says why its promise holds.
+ */
+public final class Marks {
+    private final ShardContext shard;
+
+    public Marks(ShardContext shard) {
+        this.shard = shard;
+    }
+
+    /**
+     * Marks every archived partition that this shard serves.
+     *
+     * @param wantedMicros the wall clock less the settle lag, read before the time of the current
+     *     event. A clock that is read after a pause may lie beyond the lease.
+     */
+    public void markAll(Collection<HostedReplica> replicas, long wantedMicros) {
+        for (HostedReplica replica : replicas) {
+            mark(replica, wantedMicros, false);
+        }
+    }
+
+    /**
+     * Marks a partition whose table is deleted. No router sends it writes any more, so the mark
+     * needs no lag, and the table can be restored up to its deletion.
+     */
+    public void markLast(HostedReplica replica) {
+        mark(replica, shard.wallClockMicros(), true);
+    }
+
+    private void mark(HostedReplica replica, long wantedMicros, boolean isLast) {
+        long tableId = replica.descriptor().tableId();
+        SpoolPort spool = shard.spool();
+        if (spool == null || !replica.leads() || !replica.isUsable() || !shard.spools(tableId)) {
+            return;
+        }
+        Partition partition = replica.partition();
+        OptionalLong settledMicros = partition.settle(wantedMicros);
+        if (settledMicros.isPresent()) {
+            spool.intake()
+                    .give(
+                            new Mark(
+                                    replica.id(),
+                                    new TableId(tableId),
+                                    partition.committedLsn(),
+                                    partition.descriptor().range(),
+                                    settledMicros.getAsLong(),
+                                    isLast));
+        }
+    }
+}

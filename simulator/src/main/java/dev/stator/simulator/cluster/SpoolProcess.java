@@ -1,0 +1,172 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.node.port.SpoolIntake;
+import dev.stator.core.node.port.SpoolPort;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.storage.archive.spool.Spool;
+import dev.stator.storage.archive.spool.SpoolHost;
+import dev.stator.storage.archive.spool.SpoolOptions;
+import dev.stator.storage.archive.spool.Uploader;
+import dev.stator.storage.disk.Disk;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The spool and the uploader of a node, with the steps that the server's two threads take. */
+final class SpoolProcess {
+    /** Small files, so that they end by their size too. */
+    private static final int FILE_BYTES = 16 << 10;
+
+    private static final long QUEUED_BYTES_MAX = 64L << 20;
+    private static final long RETRY_NANOS = 250_000_000;
+
+    private final NodeProcess process;
+    private final NodeFiles files;
+    private final long settleLagMicros;
+    private final SplittableRandom random;
+    private final Spool spool;
+    private final Uploader uploader;
+    private final StepProcess uploads;
+
+    /**
+     * @param shards a live list, which has all shards by the {@link #start}
+     */
+    SpoolProcess(NodeProcess process, NodeFiles files, SimulatedArchive archive, List<ShardProcess> shards) {
+        this.process = process;
+        this.files = files;
+        this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
+        this.uploads = new StepProcess(process, archive.store());
+        this.random = process.node().simulation().split();
+        Host host = new Host();
+        this.spool =
+                Spool.open(
+                        host,
+                        new SpoolOptions(
+                                archive.archivesAll(), FILE_BYTES, QUEUED_BYTES_MAX, Math.max(FILE_BYTES, archive.spoolBytesMax())));
+        Uploader.Setup setup =
+                new Uploader.Setup(
+                        uploads.store(),
+                        archive.seal(),
+                        archive.cluster().toString(),
+                        process.node().id(),
+                        files.runs().name(),
+                        TimeUnit.MILLISECONDS.toNanos(archive.uploadPeriodMillis()),
+                        settleLagMicros);
+        this.uploader = new Uploader(spool, host, setup, shards, process.clockNanos());
+    }
+
+    void start() {
+        uploads.start(this::step);
+    }
+
+    void obey(ArchiveOrders orders) {
+        uploader.obey(orders);
+    }
+
+    ArchiveReport report() {
+        return uploader.report();
+    }
+
+    private long step() {
+        try {
+            return process.node().clock().realNanos(uploader.step(process.clockNanos()));
+        } catch (IOException e) {
+            return RETRY_NANOS;
+        }
+    }
+
+    void flush() {
+        spool.flush();
+    }
+
+    /**
+     * @param view opens a view of the store as it is
+     * @param shard runs a completion as an event of the shard
+     */
+    SpoolPort portOf(Supplier<SnapshotView> view, Executor shard) {
+        return new SpoolPort() {
+            @Override
+            public SpoolIntake intake() {
+                return spool;
+            }
+
+            @Override
+            public long settleLagMicros() {
+                return settleLagMicros;
+            }
+
+            @Override
+            public void flush(Runnable then) {
+                afterSync(() -> {
+                    spool.flush();
+                    shard.execute(then);
+                });
+            }
+
+            @Override
+            public void viewAfterBatches(Consumer<SnapshotView> then) {
+                process.storeProcess()
+                        .afterBatches(() -> {
+                            SnapshotView opened = view.get();
+                            shard.execute(() -> then.accept(opened));
+                        });
+            }
+        };
+    }
+
+    private void afterSync(Runnable then) {
+        process.after(process.node().conditions().sync().draw(random), then);
+    }
+
+    private final class Host implements SpoolHost {
+        @Override
+        public Optional<Disk> existingDirectory() throws IOException {
+            return files.hasSpool() ? Optional.of(files.openSpool()) : Optional.empty();
+        }
+
+        @Override
+        public Disk createDirectory() throws IOException {
+            return files.openSpool();
+        }
+
+        @Override
+        public boolean isAllowed() {
+            Versions versions = process.node().cluster().versions();
+            return !versions.isUpgrade()
+                    || versions.inForceAt(process.node()) >= FeatureLevel.ARCHIVE;
+        }
+
+        /** A simulated full disk refuses writes of clients, and has room for the rest. */
+        @Override
+        public long spareBytes() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long wallClockMillis() {
+            return process.node().wallClockMillis();
+        }
+
+        @Override
+        public void wantsWrite() {
+            afterSync(spool::write);
+        }
+
+        @Override
+        public void wantsUpload() {
+            uploads.wake();
+        }
+
+        /** The report has the losses. */
+        @Override
+        public void lost(String what) {}
+    }
+}

@@ -1,0 +1,323 @@
+package dev.stator.storage.archive.spool;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.node.port.SpoolIntake;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.LogEntry;
+import dev.stator.storage.archive.log.ArchiveRecordCodec;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds what a node has for the archive until it is uploaded. Shards put references into a queue,
+ * and take no lock. {@link #write} and {@link #flush} encode them into files, on other threads.
+ *
+ * <p>An applied entry is durable in the spool of one node at least before its last copy in a log
+ * goes, because a node flushes its spool
+ *
+ * <ul>
+ *   <li>with its store, and a log is cut only below what its own store has flushed;
+ *   <li>at its start, after it was given what the store has and the log still holds;
+ *   <li>before it drops a replica;
+ *   <li>before it ends a snapshot, whose receiver never applies the entries.
+ * </ul>
+ *
+ * <p>A spool that is full or cannot be written loses records, counts them, and throws nothing. The
+ * other replicas have the same entries, and the archivist finds what none of them has.
+ */
+public final class Spool implements SpoolIntake, AutoCloseable {
+    /** The heap that a queued record or a version takes besides its bytes. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private sealed interface Queued {}
+
+    /** Ends one write. */
+    private record End() implements Queued {}
+
+    private sealed interface Given extends Queued {
+        long bytes();
+    }
+
+    private record QueuedEntry(GroupId group, long tableId, LogEntry entry) implements Given {
+        @Override
+        public long bytes() {
+            return OVERHEAD_BYTES + entry.payload().length;
+        }
+    }
+
+    private record QueuedRecord(ArchiveRecord record, long bytes) implements Given {}
+
+    private final SpoolHost host;
+    private final SpoolOptions options;
+    private final SpoolFiles files;
+    private final ConcurrentLinkedQueue<Queued> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final AtomicLong lostBytes = new AtomicLong();
+    private final AtomicBoolean isWriteWanted = new AtomicBoolean();
+
+    /** Whether a loss was told since the last upload. */
+    private final AtomicBoolean isLossTold = new AtomicBoolean();
+
+    /** The tables of the last orders, or null before the first. The files may lag behind. */
+    private volatile SpoolState.@Nullable Tables ordered;
+
+    private boolean isClosed;
+
+    private Spool(SpoolHost host, SpoolOptions options) {
+        this.host = host;
+        this.options = options;
+        this.files = new SpoolFiles(host, options, this::lose);
+    }
+
+    /** Opens the spool with what earlier runs have left. It creates no file before it needs one. */
+    public static Spool open(SpoolHost host, SpoolOptions options) {
+        Spool spool = new Spool(host, options);
+        spool.files.recover();
+        return spool;
+    }
+
+    // ---- Without waiting, by any thread
+
+    @Override
+    public boolean spools(long tableId) {
+        return (options.spoolsAll() || tables().contains(tableId)) && host.isAllowed();
+    }
+
+    private SpoolState.Tables tables() {
+        SpoolState.Tables present = ordered;
+        return present != null ? present : files.state().tables();
+    }
+
+    /** Returns whether any table is archived. */
+    boolean isInUse() {
+        return (options.spoolsAll() || !tables().equals(SpoolState.EMPTY.tables()))
+                && host.isAllowed();
+    }
+
+    /** Takes the choice of tables from the orders. The next write makes it durable. */
+    void obey(ArchiveOrders orders) {
+        ordered = SpoolState.Tables.of(orders);
+        if (hasUnwrittenTables()) {
+            wantWrite();
+        }
+    }
+
+    private boolean hasUnwrittenTables() {
+        return !options.spoolsAll() && !tables().equals(files.state().tables()) && host.isAllowed();
+    }
+
+    @Override
+    public void give(GroupId group, long tableId, LogEntry entry) {
+        offer(new QueuedEntry(group, tableId, entry));
+    }
+
+    @Override
+    public void giveAgain(GroupId group, TableId table, List<LogEntry> entries) {
+        entries.forEach(entry -> add(new QueuedEntry(group, table.value(), entry)));
+    }
+
+    @Override
+    public void give(ArchiveRecord record) {
+        long bytes = OVERHEAD_BYTES;
+        if (record instanceof ArchiveRecord.BasePage page) {
+            for (ArchiveRecord.Version version : page.versions()) {
+                bytes += OVERHEAD_BYTES + version.key().bytes().size();
+                bytes += version.item() == null ? 0 : version.item().size();
+            }
+        }
+        offer(new QueuedRecord(record, bytes));
+    }
+
+    private void offer(Given queued) {
+        if (queuedBytes.get() >= options.queuedBytesMax()) {
+            lose(queued.bytes(), "its disk does not keep up");
+        } else {
+            add(queued);
+        }
+    }
+
+    private void add(Given queued) {
+        queue.add(queued);
+        if (queuedBytes.addAndGet(queued.bytes()) >= options.blockBytes()) {
+            wantWrite();
+        }
+    }
+
+    private void wantWrite() {
+        if (!isWriteWanted.get() && isWriteWanted.compareAndSet(false, true)) {
+            host.wantsWrite();
+        }
+    }
+
+    private void lose(long bytes, String reason) {
+        lostBytes.addAndGet(bytes);
+        if (isLossTold.compareAndSet(false, true)) {
+            host.lost("the spool loses records for the archive, because " + reason);
+        }
+    }
+
+    @Override
+    public boolean hasRoomForBase() {
+        SpoolFiles.Status status = files.status();
+        long roomBytes =
+                Math.min(
+                        options.bytesBeforeBase(),
+                        options.allowedBytes(status.bytes(), host.spareBytes()) * 3 / 4);
+        long queuedMax = Math.max(options.blockBytes(), options.fileBytes() / 2);
+        return queuedBytes.get() < queuedMax && status.bytes() <= roomBytes;
+    }
+
+    @Override
+    public long lostBytes() {
+        return lostBytes.get();
+    }
+
+    SpoolFiles.Status status() {
+        return files.status();
+    }
+
+    /** Returns the uploads that the directory has recorded durably. */
+    List<Uploaded> uploads() {
+        return files.state().uploads();
+    }
+
+    // ---- With the disk, by any thread
+
+    /** Writes what was given so far, and gives way to a disk that has become full. */
+    public synchronized void write() {
+        isWriteWanted.set(false);
+        if (isClosed) {
+            return;
+        }
+        files.giveWay();
+        writeTables();
+        if (!queue.isEmpty()) {
+            writeQueued();
+        }
+    }
+
+    private void writeTables() {
+        if (hasUnwrittenTables()) {
+            try {
+                files.changeState(state -> state.with(tables()));
+            } catch (IOException e) {
+                lose(0, "it cannot record the archived tables: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Writes what is queued now and no more, so that busy shards do not prolong a flush. */
+    private void writeQueued() {
+        queue.add(new End());
+        BinaryWriter block = new BinaryWriter(options.blockBytes());
+        long takenBytes = 0;
+        for (Queued next = queue.poll(); next instanceof Given given; next = queue.poll()) {
+            takenBytes += given.bytes();
+            encode(given, block);
+            if (block.size() >= options.blockBytes()) {
+                append(block, takenBytes);
+                takenBytes = 0;
+            }
+        }
+        append(block, takenBytes);
+    }
+
+    private void encode(Given queued, BinaryWriter block) {
+        ArchiveRecord record;
+        try {
+            record =
+                    switch (queued) {
+                        case QueuedEntry(GroupId group, long tableId, LogEntry entry) ->
+                                EntryRecords.of(group, new TableId(tableId), entry);
+                        case QueuedRecord ready -> ready.record();
+                    };
+        } catch (MalformedEncodingException e) {
+            lose(queued.bytes(), "an entry cannot be decoded: " + e.getMessage());
+            return;
+        }
+        if (block.size() == 0) {
+            block.writeRaw(new byte[SpoolFile.HEAD_BYTES]);
+        }
+        ArchiveRecordCodec.write(block, record);
+    }
+
+    private void append(BinaryWriter block, long takenBytes) {
+        if (block.size() > 0) {
+            files.append(block.unsafeArray(), block.size());
+            block.reset();
+        }
+        queuedBytes.addAndGet(-takenBytes);
+    }
+
+    /** Makes durable what was given so far, or counts it as lost. */
+    public synchronized void flush() {
+        write();
+        files.sync();
+    }
+
+    /** Ends the file that has what was given so far, and returns the highest number of a file. */
+    synchronized long seal() {
+        write();
+        return files.seal();
+    }
+
+    synchronized Optional<SpoolFile> oldestSealed() {
+        return isClosed ? Optional.empty() : files.oldestSealed();
+    }
+
+    /** Returns the records of a sealed file's block, or null if no more of the file is readable. */
+    synchronized byte @Nullable [] read(SpoolFile file, long offset) throws IOException {
+        checkOpen();
+        if (offset >= file.sizeBytes()) {
+            return null;
+        }
+        try {
+            return file.read(offset);
+        } catch (IOException e) {
+            if (file.isOfEarlierRun()) {
+                host.lost("the spool skips what a crash or damage has torn: " + e.getMessage());
+            } else {
+                lose(file.sizeBytes() - offset, "it cannot be read: " + e.getMessage());
+            }
+            return null;
+        }
+    }
+
+    /** Records durably that a log object exists. */
+    synchronized void uploaded(Uploaded object) throws IOException {
+        checkOpen();
+        files.changeState(state -> state.with(object));
+        isLossTold.set(false);
+    }
+
+    synchronized void delete(SpoolFile file) throws IOException {
+        checkOpen();
+        files.delete(file);
+    }
+
+    private void checkOpen() throws IOException {
+        if (isClosed) {
+            throw new IOException("the spool is closed");
+        }
+    }
+
+    /** Flushes the spool and closes its files. */
+    @Override
+    public synchronized void close() {
+        if (!isClosed) {
+            write();
+            files.close();
+            isClosed = true;
+        }
+    }
+}

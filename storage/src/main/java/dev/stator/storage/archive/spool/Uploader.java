@@ -1,0 +1,236 @@
+package dev.stator.storage.archive.spool;
+
+import dev.stator.core.node.spool.Bases;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.log.LogObjectName;
+import dev.stator.storage.archive.log.LogObjectWriter;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a node's orders, and turns the files of its spool into log objects, the oldest first. A
+ * file goes once its object exists and the spool's state has recorded that. Objects are named by
+ * the run that uploads them, so a copy of the directory never takes the names of the original.
+ *
+ * <p>A full file is uploaded at once. Besides, each period and each demand begin a round:
+ *
+ * <pre>
+ * the shards are asked for marks ──► the open file is sealed ──► it is uploaded: the demand is served
+ * </pre>
+ *
+ * While one round waits for the object store, later ones add their marks and seal nothing. So an
+ * outage leaves large files, and every moment up to a full spool can be restored afterwards.
+ *
+ * <p>One thread calls {@link #step}. Any thread may call the other methods, which do not wait.
+ */
+public final class Uploader {
+    /** How long a round waits for the marks of a shard. */
+    static final long MARKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * Where and when the node uploads.
+     *
+     * @param cluster see {@link LogObjectName}
+     * @param run the random name of the node's present run
+     */
+    public record Setup(
+            ObjectStore store,
+            BlockSeal seal,
+            String cluster,
+            NodeId node,
+            long run,
+            long periodNanos,
+            long settleLagMicros) {}
+
+    /** A shard of the node. Each call becomes an event on its thread. */
+    public interface Shard {
+        /** Has the shard's leaders give their marks, and then runs the completion. */
+        void mark(long wantedMicros, Runnable then);
+
+        void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener);
+    }
+
+    /** A round that waits for marks. */
+    private record Marking(long demand, long deadlineNanos, AtomicInteger shardsLeft) {}
+
+    /** A round that waits for the upload of the files up to a number. */
+    private record Sealed(long demand, List<ArchiveOrders.Base> bases, long lastFile) {}
+
+    private final Spool spool;
+    private final SpoolHost host;
+    private final Setup setup;
+    private final List<? extends Shard> shards;
+    private final BaseOrders bases = new BaseOrders();
+
+    private volatile long demand;
+    private volatile long demandServed;
+    private volatile String lastError = "";
+
+    private @Nullable Marking marking;
+    private @Nullable Sealed sealed;
+    private boolean hasUnsealedMarks;
+    private long demandMarked;
+    private long markAtNanos;
+    private long sequence;
+
+    public Uploader(
+            Spool spool, SpoolHost host, Setup setup, List<? extends Shard> shards, long nowNanos) {
+        this.spool = spool;
+        this.host = host;
+        this.setup = setup;
+        this.shards = shards;
+        this.markAtNanos = nowNanos + setup.periodNanos();
+    }
+
+    /** Takes the present orders. One thread at a time calls it. */
+    public void obey(ArchiveOrders orders) {
+        spool.obey(orders);
+        if (bases.become(orders.bases())) {
+            for (int i = 0; i < shards.size(); i++) {
+                int index = i;
+                List<ArchiveOrders.Base> own =
+                        orders.bases().stream()
+                                .filter(order -> order.group().shard(shards.size()) == index)
+                                .toList();
+                shards.get(i).orderBases(own, this::onBaseRead);
+            }
+        }
+        if (orders.demand() != 0 && orders.demand() != demand) {
+            demand = orders.demand();
+            host.wantsUpload();
+        }
+    }
+
+    private void onBaseRead(ArchiveOrders.Base order, boolean isWhole) {
+        bases.read(order, isWhole);
+        host.wantsUpload();
+    }
+
+    public ArchiveReport report() {
+        long served = demandServed; // These first: the uploads must include what they tell of.
+        var underWay = bases.underWay();
+        SpoolFiles.Status status = spool.status();
+        long ageMillis =
+                status.bytes() == 0
+                        ? 0
+                        : Math.max(0, host.wallClockMillis() - status.oldestMillis());
+        return new ArchiveReport(
+                spool.uploads(),
+                served,
+                underWay,
+                new ArchiveReport.Spool(status.bytes(), ageMillis, spool.lostBytes(), lastError),
+                ArchiveReport.Doubts.NONE);
+    }
+
+    /**
+     * Advances the round, and uploads one file at most.
+     *
+     * @return the time until the next step, unless {@link SpoolHost#wantsUpload} asks for it sooner
+     * @throws IOException if the upload has failed; the caller repeats the step after a pause
+     */
+    public long step(long nowNanos) throws IOException {
+        mark(nowNanos);
+        sealRound();
+        Optional<SpoolFile> file = spool.oldestSealed();
+        if (sealed != null && file.filter(this::isOfRound).isEmpty()) {
+            bases.uploaded(sealed.bases());
+            demandServed = sealed.demand();
+            sealed = null;
+            return 0;
+        }
+        if (file.isPresent()) {
+            tryUpload(file.get());
+            return 0;
+        }
+        return Math.max(0, (marking == null ? markAtNanos : marking.deadlineNanos()) - nowNanos);
+    }
+
+    private boolean isOfRound(SpoolFile file) {
+        return sealed != null && file.number() <= sealed.lastFile();
+    }
+
+    private void mark(long nowNanos) {
+        if (marking != null
+                && (marking.shardsLeft().get() == 0 || nowNanos - marking.deadlineNanos() >= 0)) {
+            demandMarked = marking.demand();
+            hasUnsealedMarks = true;
+            marking = null;
+            spool.write();
+        }
+        long wanted = demand;
+        if (marking != null || (wanted == demandMarked && nowNanos - markAtNanos < 0)) {
+            return;
+        }
+        markAtNanos = nowNanos + setup.periodNanos();
+        if (!spool.isInUse()) {
+            demandMarked = wanted;
+            hasUnsealedMarks = true;
+            return;
+        }
+        AtomicInteger left = new AtomicInteger(shards.size());
+        marking = new Marking(wanted, nowNanos + MARKS_NANOS_MAX, left);
+        long wantedMicros =
+                TimeUnit.MILLISECONDS.toMicros(host.wallClockMillis()) - setup.settleLagMicros();
+        Runnable marked =
+                () -> {
+                    if (left.decrementAndGet() == 0) {
+                        host.wantsUpload();
+                    }
+                };
+        shards.forEach(shard -> shard.mark(wantedMicros, marked));
+    }
+
+    private void sealRound() {
+        if (sealed != null) {
+            return;
+        }
+        List<ArchiveOrders.Base> spooled = bases.spooled();
+        // The ends of many small bases share an object.
+        boolean areBasesRead = !spooled.isEmpty() && spooled.size() == bases.underWay().size();
+        if (hasUnsealedMarks || areBasesRead) {
+            hasUnsealedMarks = false;
+            sealed = new Sealed(demandMarked, spooled, spool.seal());
+        }
+    }
+
+    private void tryUpload(SpoolFile file) throws IOException {
+        try {
+            upload(file);
+            lastError = "";
+        } catch (IOException e) {
+            lastError = e.getMessage() == null ? e.toString() : e.getMessage();
+            spool.write(); // An idle node has no other write that would give way to a full disk.
+            throw e;
+        }
+    }
+
+    private void upload(SpoolFile file) throws IOException {
+        byte[] block = spool.read(file, 0);
+        if (block == null) {
+            spool.delete(file);
+            return;
+        }
+        LogObjectName name =
+                new LogObjectName(setup.cluster(), setup.node(), setup.run(), sequence + 1);
+        LogObjectWriter object = new LogObjectWriter(name, setup.seal());
+        for (long offset = 0; block != null; block = spool.read(file, offset)) {
+            object.addEncoded(block);
+            offset += SpoolFile.HEAD_BYTES + block.length;
+        }
+        // If an earlier attempt has taken the name with other bytes, the file gets the next one.
+        boolean hasFile = setup.store().create(name.toString(), object.finish());
+        spool.uploaded(new ArchiveReport.Uploaded(name.run(), name.sequence()));
+        sequence++;
+        if (hasFile) {
+            spool.delete(file);
+        }
+    }
+}
