@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.StreamPeriods;
@@ -94,6 +95,8 @@ public final class SmallWorld {
         /** The usage that the node reports. */
         public NodeUsage usage = NodeUsage.NONE;
 
+        public Optional<ArchivePort> archive = Optional.empty();
+
         public Host(NodeId node) {
             this.node = node;
             admin = newAdmin();
@@ -119,6 +122,11 @@ public final class SmallWorld {
                         @Override
                         public NodeUsage usage() {
                             return usage;
+                        }
+
+                        @Override
+                        public Optional<ArchivePort> archive() {
+                            return archive;
                         }
 
                         @Override

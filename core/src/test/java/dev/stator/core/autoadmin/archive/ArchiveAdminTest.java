@@ -1,0 +1,371 @@
+package dev.stator.core.autoadmin.archive;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.NODE_C;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveAssignment.Claim;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveMessage;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Finding;
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** What auto-admin makes of the reports of spools and archivist. */
+class ArchiveAdminTest {
+    private static final long RUN = 77;
+
+    private final SmallWorld world = new SmallWorld(1);
+    private final ScriptedArchive.Store store = new ScriptedArchive.Store();
+    private final Map<NodeId, ScriptedArchive> ports = new TreeMap<>();
+
+    private void begin() {
+        for (NodeId node : world.up()) {
+            ports.put(node, new ScriptedArchive(store));
+            world.host(node).archive = Optional.of(port(node));
+        }
+        world.lead(NODE_A);
+        world.run(1_500);
+        store.epoch = port(NODE_A).orders.epoch();
+    }
+
+    private ScriptedArchive port(NodeId node) {
+        return Objects.requireNonNull(ports.get(node));
+    }
+
+    private ArchiveAssignment assignment() {
+        return Objects.requireNonNull(port(world.systemLeader().orElseThrow()).assignment);
+    }
+
+    private Claim claim() {
+        return assignment().claim();
+    }
+
+    private TableDescriptor create(TableDescriptor table) {
+        world.ask(new AdminRequest.CreateTable(table));
+        world.run(1_500);
+        return world.store.table(ACCOUNT, table.name()).orElseThrow().table();
+    }
+
+    private ArchiveListing listing(boolean checks) {
+        return ((AdminResponse.Archive) world.ask(new AdminRequest.DescribeArchive(checks)))
+                .archive();
+    }
+
+    private String events() {
+        return world.ask(new AdminRequest.ListEvents()).toString();
+    }
+
+    private static List<Uploaded> upTo(long sequence) {
+        return List.of(new Uploaded(RUN, sequence));
+    }
+
+    private long ordersSent() {
+        return world.transmitted.stream()
+                .filter(sent -> sent.message() instanceof ArchiveMessage.OrderSpool)
+                .count();
+    }
+
+    @Test
+    void aClusterWithoutAnArchiveSendsNoOrders() {
+        world.lead(NODE_A);
+        world.run(3_000);
+
+        assertThat(ordersSent()).isZero();
+        assertThat(listing(true).location()).isEmpty();
+    }
+
+    @Test
+    void nothingBeginsBeforeItsFeatureLevel() {
+        world.offeredLevel = FeatureLevel.ARCHIVE - 1;
+        begin();
+        assertThat(ordersSent()).isZero();
+        assertThat(port(NODE_A).assignments).isEmpty();
+
+        world.offeredLevel = FeatureLevel.ARCHIVE;
+        world.run(3_000);
+        assertThat(claim().isConfirmed()).isTrue();
+    }
+
+    @Test
+    void withoutTheSettingOnlyTablesWithRecoveryAreArchived() {
+        store.archivesAll = false;
+        begin();
+        create(wanted("plain"));
+        assertThat(listing(false).epoch()).isEmpty();
+        assertThat(port(NODE_B).orders).isEqualTo(ArchiveOrders.NONE);
+
+        TableDescriptor kept = wanted("kept");
+        TableId id =
+                create(kept.withSettings(kept.settings().withRecovery(new PointInTimeRecovery(7, 0))))
+                        .id();
+        assertThat(port(NODE_B).orders.tables()).containsExactly(TableId.NONE, id);
+        assertThat(assignment().tables())
+                .extracting(ArchiveAssignment.Table::retentionMillis)
+                .containsExactly(TimeUnit.DAYS.toMillis(7), TimeUnit.DAYS.toMillis(7));
+
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, "kept"));
+        world.run(8_000);
+        world.lead(NODE_B);
+        world.run(2_000);
+        assertThat(port(NODE_C).orders.tables()).isEmpty();
+        assertThat(assignment().tables()).as("the archivist goes on, for retention").isEmpty();
+    }
+
+    @Test
+    void aSuccessorContinuesTheEpochOnceEveryNodeHasReported() {
+        begin();
+        Claim first = claim();
+        port(NODE_C).uploads = upTo(5);
+        store.folded = List.of(new Folded(NODE_C, upTo(5)));
+        world.isLost =
+                sent -> sent.message() instanceof ArchiveMessage && sent.to().node().equals(NODE_C);
+        world.lead(NODE_B);
+        world.run(2_000);
+        assertThat(port(NODE_A).assignment).isNull();
+        assertThat(claim().isConfirmed()).isFalse();
+        assertThat(port(NODE_A).orders.epoch()).isZero();
+
+        world.isLost = _ -> false;
+        world.run(500);
+        assertThat(claim())
+                .isEqualTo(
+                        new Claim(
+                                first.epoch(),
+                                claim().token(),
+                                List.of(first.token(), claim().token()),
+                                true));
+        assertThat(assignment().vouched()).contains(new ArchiveAssignment.Vouched(NODE_C, upTo(5)));
+    }
+
+    @Test
+    void aNodeThatIsAwayDoesNotHoldTheArchiveUp() {
+        begin();
+        world.crash(NODE_C);
+        world.lead(NODE_B);
+        world.run(10_000);
+
+        assertThat(claim().isConfirmed()).isTrue();
+        assertThat(listing(false).nodes().getLast().spool()).isEmpty();
+    }
+
+    @Test
+    void aNodeBehindTheManifestBeginsANewEpochBeforeAnythingIsWritten() {
+        begin();
+        port(NODE_C).uploads = upTo(4);
+        world.crash(NODE_A);
+        store.folded = List.of(new Folded(NODE_C, upTo(5)));
+        world.restart(NODE_A);
+        world.lead(NODE_B);
+        world.run(2_000);
+
+        assertThat(claim().epoch()).isNotEqualTo(store.epoch);
+        assertThat(claim().isConfirmed()).isTrue();
+        assertThat(port(NODE_B).assignments)
+                .noneMatch(old -> old.claim().epoch() == store.epoch && old.claim().isConfirmed());
+        assertThat(listing(false).epoch().orElseThrow().cause()).contains("directory is a copy");
+        assertThat(events()).contains("the archive begins epoch");
+    }
+
+    @Test
+    void aReportIsNotHeldAgainstAManifestThatCameAfterItsQuestion() {
+        begin();
+        port(NODE_C).uploads = upTo(4);
+        world.isLost =
+                sent -> {
+                    if (sent.from().node().equals(NODE_C)
+                            && sent.message() instanceof ArchiveMessage.SpoolReported) {
+                        port(NODE_C).uploads = upTo(5);
+                        store.folded = List.of(new Folded(NODE_C, upTo(5)));
+                    }
+                    return false;
+                };
+        world.run(3_000);
+
+        assertThat(claim().epoch()).isEqualTo(store.epoch);
+    }
+
+    @Test
+    void onlyARunThatFollowsAKnownOneProvesACopy() {
+        List<Uploaded> both = List.of(new Uploaded(1, 3), new Uploaded(2, 1));
+        var manifest = new ArchiveStatus.Manifest(1, 1, 1, 1, List.of(new Folded(NODE_A, both)));
+
+        assertThat(manifest.isAheadOf(NODE_A, both)).isFalse();
+        assertThat(manifest.isAheadOf(NODE_A, both.subList(1, 2))).as("forgotten run").isFalse();
+        assertThat(manifest.isAheadOf(NODE_A, upTo(0))).as("replaced disk").isFalse();
+        assertThat(manifest.isAheadOf(NODE_A, List.of(both.getFirst(), new Uploaded(RUN, 9))))
+                .isTrue();
+    }
+
+    @Test
+    void aForeignManifestBeginsANewEpoch() {
+        begin();
+        store.state = ArchiveStatus.State.FOREIGN;
+        store.error = "an unknown token";
+        world.run(1_500);
+
+        assertThat(claim().knownTokens()).containsExactly(claim().epoch());
+        assertThat(port(NODE_C).orders.epoch()).isEqualTo(claim().epoch()).isNotEqualTo(store.epoch);
+        assertThat(listing(false).epoch().orElseThrow().cause()).isEqualTo("an unknown token");
+    }
+
+    @Test
+    void lateOrdersOfADeposedAutoAdminAreIgnored() {
+        begin();
+        world.lead(NODE_B);
+        world.run(1_500);
+        world.transmit(
+                new Envelope(
+                        Address.admin(NODE_A),
+                        Address.admin(NODE_C),
+                        new ArchiveMessage.OrderSpool(1, Long.MAX_VALUE, ArchiveOrders.NONE)));
+        world.run(5);
+
+        assertThat(port(NODE_C).orders.spoolsAll()).isTrue();
+    }
+
+    private GroupId wantBase() {
+        GroupId group = new GroupId(create(wanted("music")).partitions().getFirst().groupId());
+        store.wantedBases = List.of(group);
+        world.run(200);
+        return group;
+    }
+
+    private NodeId nodeWithBase() {
+        List<NodeId> nodes =
+                world.up().stream().filter(node -> !port(node).orders.bases().isEmpty()).toList();
+        assertThat(nodes).hasSize(1);
+        return nodes.getFirst();
+    }
+
+    @Test
+    void aBaseIsOrderedAgainOnlyWhenItsObjectsWereFoldedInVain() {
+        begin();
+        GroupId group = wantBase();
+        NodeId node = nodeWithBase();
+        List<ArchiveOrders.Base> first = port(node).orders.bases();
+        port(node).basesUnderWay = List.of(group);
+        world.run(10_000);
+        assertThat(port(node).orders.bases()).as("under way").isEqualTo(first);
+
+        port(node).basesUnderWay = List.of();
+        port(node).uploads = upTo(1);
+        world.run(10_000);
+        assertThat(port(node).orders.bases()).as("not folded").isEqualTo(first);
+
+        store.folded = List.of(new Folded(node, upTo(1)));
+        world.run(200);
+        assertThat(port(node).orders.bases()).hasSize(1).isNotEqualTo(first);
+
+        store.wantedBases = List.of();
+        world.run(1_200);
+        assertThat(port(node).orders.bases()).isEmpty();
+    }
+
+    @Test
+    void theBaseOfANodeThatDiesGoesToTheNextLeader() {
+        begin();
+        GroupId group = wantBase();
+        NodeId first = nodeWithBase();
+        port(first).basesUnderWay = List.of(group);
+        world.lead(first.equals(NODE_C) ? NODE_B : NODE_C);
+        world.run(2_000);
+        world.crash(first);
+        world.run(10_000);
+
+        assertThat(nodeWithBase()).isNotEqualTo(first);
+    }
+
+    @Test
+    void wishesDuringADemandShareTheNextOne() {
+        begin();
+        port(NODE_B).uploads = upTo(1);
+        port(NODE_B).doubts = new ArchiveReport.Doubts(1, List.of());
+        world.run(1_200);
+        long first = port(NODE_C).orders.demand();
+        assertThat(first).isNotZero();
+
+        port(NODE_B).doubts = new ArchiveReport.Doubts(2, List.of());
+        port(NODE_C).doubts = new ArchiveReport.Doubts(1, List.of());
+        world.run(1_000);
+        assertThat(port(NODE_C).orders.demand()).as("not folded yet").isEqualTo(first);
+
+        store.folded = List.of(new Folded(NODE_B, upTo(1)));
+        world.run(200);
+        long second = port(NODE_C).orders.demand();
+        long sent = ordersSent();
+        world.run(3_000);
+        assertThat(port(NODE_C).orders.demand()).isEqualTo(second).isNotEqualTo(first);
+        assertThat(ordersSent() - sent).as("a round a second again").isLessThanOrEqualTo(12);
+    }
+
+    @Test
+    void findingsAndLastingErrorsBecomeEventsOnce() {
+        begin();
+        store.findings = List.of(new Finding(Finding.Kind.HOLE, 1, Optional.empty(), "a hole", true));
+        port(NODE_B).spool = new ArchiveReport.Spool(1, 1, 0, "no route");
+        world.run(10_000);
+        assertThat(events()).containsOnlyOnce("a hole").doesNotContain("no route");
+
+        store.findings = List.of(new Finding(Finding.Kind.HOLE, 1, Optional.empty(), "a hole", false));
+        for (int lost = 1; lost <= 3; lost++) {
+            port(NODE_B).spool = new ArchiveReport.Spool(1, 1, lost, "no route");
+            world.run(10_000);
+        }
+        port(NODE_B).spool = ArchiveReport.Spool.EMPTY;
+        world.run(2_000);
+        assertThat(events())
+                .containsOnlyOnce("a hole")
+                .containsOnlyOnce("fails: no route")
+                .containsOnlyOnce("gives entries up")
+                .containsOnlyOnce("works again");
+    }
+
+    @Test
+    void theListingHasWindowsNodesAndTheCheck() {
+        begin();
+        TableId id = create(wanted("music")).id();
+        ArchiveStatus.Window window = new ArchiveStatus.Window(id, 1, 2, List.of());
+        store.windows = List.of(window);
+        world.host(NODE_C).archive = Optional.empty();
+        world.run(1_200);
+
+        ArchiveListing listing = listing(true);
+        assertThat(listing.tables().getLast())
+                .isEqualTo(
+                        new ArchiveListing.Table(
+                                id, ACCOUNT, "music", TimeUnit.DAYS.toMillis(1), Optional.of(window)));
+        assertThat(listing.nodes().getLast().spool().orElseThrow().lastError())
+                .contains("lacks the key 'archive'");
+        assertThat(listing.isChecking()).isTrue();
+
+        world.run(100);
+        store.checkServed = assignment().checkDemand();
+        assertThat(listing(false).isChecking()).isFalse();
+    }
+}

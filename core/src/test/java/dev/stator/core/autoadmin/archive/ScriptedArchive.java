@@ -1,0 +1,105 @@
+package dev.stator.core.autoadmin.archive;
+
+import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.replication.GroupId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/** The spool and the archivist of one node, which say what a test has set. */
+final class ScriptedArchive implements ArchivePort {
+    /** What the archivists of all nodes find in the object store. */
+    static final class Store {
+        private final Random tokens = new Random(1);
+        boolean archivesAll = true;
+        ArchiveStatus.State state = ArchiveStatus.State.OPEN;
+
+        /** The epoch that the state and the folded objects belong to; all others are empty. */
+        long epoch;
+
+        List<Folded> folded = List.of();
+        List<GroupId> wantedBases = List.of();
+        List<ArchiveStatus.Window> windows = List.of();
+        List<ArchiveStatus.Finding> findings = List.of();
+        String error = "";
+        long checkServed;
+    }
+
+    private final Store store;
+    final List<ArchiveAssignment> assignments = new ArrayList<>();
+    @Nullable ArchiveAssignment assignment;
+    ArchiveOrders orders = ArchiveOrders.NONE;
+    List<Uploaded> uploads = List.of();
+    List<GroupId> basesUnderWay = List.of();
+    ArchiveReport.Spool spool = ArchiveReport.Spool.EMPTY;
+    ArchiveReport.Doubts doubts = ArchiveReport.Doubts.NONE;
+
+    ScriptedArchive(Store store) {
+        this.store = store;
+    }
+
+    @Override
+    public boolean archivesAll() {
+        return store.archivesAll;
+    }
+
+    @Override
+    public String location() {
+        return "scripted";
+    }
+
+    @Override
+    public void obey(ArchiveOrders given) {
+        orders = given;
+    }
+
+    @Override
+    public ArchiveReport report() {
+        return new ArchiveReport(uploads, orders.demand(), basesUnderWay, spool, doubts);
+    }
+
+    @Override
+    public long newToken() {
+        return store.tokens.nextLong();
+    }
+
+    @Override
+    public void assign(ArchiveAssignment given) {
+        assignment = given;
+        assignments.add(given);
+    }
+
+    @Override
+    public void dismiss() {
+        assignment = null;
+    }
+
+    @Override
+    public Optional<ArchiveStatus> status() {
+        return Optional.ofNullable(assignment).map(given -> statusOf(given.claim()));
+    }
+
+    private ArchiveStatus statusOf(ArchiveAssignment.Claim claim) {
+        if (claim.epoch() != store.epoch) {
+            return ArchiveStatus.without(claim.epoch(), claim.token(), ArchiveStatus.State.OPEN, "");
+        }
+        return new ArchiveStatus(
+                claim.epoch(),
+                claim.token(),
+                store.state,
+                store.error,
+                new ArchiveStatus.Manifest(7, 1, 1, 1, store.folded),
+                store.windows,
+                store.findings,
+                store.wantedBases,
+                new ArchiveStatus.Check(0, store.checkServed));
+    }
+}

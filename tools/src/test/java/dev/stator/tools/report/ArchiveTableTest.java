@@ -1,0 +1,54 @@
+package dev.stator.tools.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class ArchiveTableTest {
+    @Test
+    void windowsGapsSpoolsAndFindingsAreShown() {
+        String answer =
+                """
+                {"State":"OPEN","Location":"s3://backups","Epoch":"00000000000000ab",
+                 "EpochBegan":"2026-01-01T00:00:00Z","EpochCause":"a copy","Manifest":7,"Layers":2,
+                 "StoredBytes":20971520,"WantedBases":1,
+                 "Tables":[{"Table":"","Days":7},
+                  {"Table":"music","Days":7,"Earliest":"2026-01-01T00:00:01Z",
+                   "Latest":"2026-01-01T09:00:00Z","LagSeconds":75,
+                   "Gaps":[{"From":"2026-01-01T01:00:00Z","To":"2026-01-01T02:00:00Z"},
+                           {"From":"2026-01-01T08:00:00Z"}]}],
+                 "Nodes":[{"Node":"alpha","Answers":true,"SpoolBytes":0},
+                  {"Node":"beta","Answers":true,"SpoolBytes":1,"SpoolAgeSeconds":300,
+                   "LostBytes":2048,"Error":"no route"},{"Node":"gamma","Answers":false}],
+                 "Findings":[{"Kind":"OBJECT_MISSING","Open":true,"Found":"2026-01-01T08:02:00Z",
+                  "Group":"3","Detail":"a layer is gone"}]}
+                """;
+
+        assertThat(ArchiveTable.of(answer))
+                .isEqualToNormalizingNewlines(
+                        """
+                        archive s3://backups
+                        epoch 00000000000000ab since 2026-01-01T00:00:00Z
+                        the epoch before was left: a copy
+                        manifest 7: 20 MiB in 2 layers
+                        1 base wanted
+
+                        table                          days  earliest                     latest
+                        (metadata)                        7  none yet                     -
+                        music                             7  2026-01-01T00:00:01Z         2026-01-01T09:00:00Z (75 s ago)
+                          gap from 2026-01-01T01:00:00Z to 2026-01-01T02:00:00Z
+                          gap from 2026-01-01T08:00:00Z until a new base ends it
+
+                        node                           spool
+                        alpha                          empty
+                        beta                           1 KiB, the oldest for 5 min; 2 KiB given up; the upload fails: no route
+                        gamma                          no answer
+
+                        2026-01-01T08:02:00Z object missing in group 3 (open): a layer is gone""");
+    }
+
+    @Test
+    void aClusterWithoutAnArchiveIsToldTheKey() {
+        assertThat(ArchiveTable.of("{\"State\":\"NONE\"}")).contains("lacks the key 'archive'");
+    }
+}
