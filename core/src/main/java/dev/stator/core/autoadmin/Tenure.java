@@ -1,17 +1,18 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.wire.ArchiveMessage.SpoolReported;
-import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.agenda.Agenda;
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
 import dev.stator.core.autoadmin.cleanup.Reconciler;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.LeaderChanges;
+import dev.stator.core.autoadmin.jobs.JobAdmin;
 import dev.stator.core.autoadmin.memds.MemDsFeed;
 import dev.stator.core.autoadmin.nodes.NodeAdmin;
 import dev.stator.core.autoadmin.placement.Relocation;
 import dev.stator.core.autoadmin.records.GroupReplica;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.recovery.RecoveryAdmin;
 import dev.stator.core.autoadmin.splits.SplitCoordinator;
 import dev.stator.core.autoadmin.streams.StreamAdmin;
 import dev.stator.core.autoadmin.tables.HeldAnswers;
@@ -20,6 +21,7 @@ import dev.stator.core.autoadmin.tables.TableAdmin;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveMessage.SpoolReported;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.Message;
@@ -34,6 +36,7 @@ import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -57,6 +60,8 @@ final class Tenure {
     private final Relocation relocation;
     private final NodeAdmin nodes;
     private final ArchiveAdmin archive;
+    private final JobAdmin jobs;
+    private final RecoveryAdmin recovery;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
 
@@ -72,6 +77,8 @@ final class Tenure {
         splits = new SplitCoordinator(context);
         relocation = new Relocation(context, splits.findings());
         nodes = new NodeAdmin(context, splits, surroundings.founders());
+        jobs = new JobAdmin(context, archive);
+        recovery = new RecoveryAdmin(context, archive, tables);
         reconciler = new Reconciler(context);
         endedGroups = new EndedGroupsFeed(context);
         reconciler.reload();
@@ -86,12 +93,14 @@ final class Tenure {
             archive.changed(record);
             splits.changed(record);
             tables.changed(record);
+            jobs.changed(record);
         }
 
         @Override
         public void removed(TableId table) {
             archive.removed(table);
             tables.removed(table);
+            jobs.removed(table);
         }
 
         @Override
@@ -133,6 +142,8 @@ final class Tenure {
         archive.tick();
         splits.advance();
         relocation.advance();
+        jobs.advance();
+
         leaderChanges.tell(context);
         context.journal().tick(relocation.takesSystemGroupFrom(self));
         reconciler.advance();
@@ -153,6 +164,8 @@ final class Tenure {
             case AdminRequest.AboutStreamResource about -> streams.request(about, reply);
             case AdminRequest.DescribeArchive describe -> archive.describe(describe, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
+            case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
+            case AdminRequest.AboutJobs about -> jobs.request(about, reply);
         }
     }
 
@@ -212,6 +225,7 @@ final class Tenure {
         return context.records().isLoaded()
                 && context.tasks().queued() == 0
                 && tables.isQuiet()
+                && jobs.isQuiet()
                 && splits.isQuiet()
                 && relocation.isQuiet();
     }
@@ -246,5 +260,7 @@ final class Tenure {
     void end() {
         context.tasks().abandon();
         archive.end();
+
+        jobs.end();
     }
 }

@@ -12,6 +12,7 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -67,10 +68,11 @@ final class RoutingTable {
                 owner -> partitions.all(owner).stream().map(KnownPartition::partition).toList());
     }
 
-    /** As it was told. */
+    /** As it was told. A closed table has no name for routers; only its partitions are found. */
     Optional<TableDescriptor> find(String accountId, String tableName) {
         return Optional.ofNullable(byName.get(nameKey(accountId, tableName)))
-                .map(TableEntry::table);
+                .map(TableEntry::table)
+                .filter(table -> !table.isClosed());
     }
 
     void put(TableEntry told) {

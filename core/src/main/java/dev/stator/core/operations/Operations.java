@@ -1,14 +1,15 @@
 package dev.stator.core.operations;
 
-import dev.stator.core.operations.api.DescribeArchiveRequest;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemRequest;
+import dev.stator.core.operations.api.CancelJobRequest;
 import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.DeleteItemRequest;
 import dev.stator.core.operations.api.DeleteResourcePolicyRequest;
 import dev.stator.core.operations.api.DeleteTableRequest;
+import dev.stator.core.operations.api.DescribeArchiveRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.api.DescribeEndpointsRequest;
 import dev.stator.core.operations.api.DescribeLimitsRequest;
@@ -24,6 +25,7 @@ import dev.stator.core.operations.api.GetResourcePolicyRequest;
 import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.ListEventsRequest;
 import dev.stator.core.operations.api.ListGroupsRequest;
+import dev.stator.core.operations.api.ListJobsRequest;
 import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.ListPartitionsRequest;
 import dev.stator.core.operations.api.ListScrubsRequest;
@@ -35,16 +37,21 @@ import dev.stator.core.operations.api.PutResourcePolicyRequest;
 import dev.stator.core.operations.api.QueryRequest;
 import dev.stator.core.operations.api.RemoveNodeRequest;
 import dev.stator.core.operations.api.ReplaceNodeRequest;
+import dev.stator.core.operations.api.RestoreArchivedTableRequest;
+import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.TagResourceRequest;
 import dev.stator.core.operations.api.TransactGetItemsRequest;
 import dev.stator.core.operations.api.TransactWriteItemsRequest;
 import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UntagResourceRequest;
+import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
 import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
-import dev.stator.core.operations.backups.DescribeContinuousBackupsOperation;
+import dev.stator.core.operations.backups.ContinuousBackups;
+import dev.stator.core.operations.backups.JobOperations;
+import dev.stator.core.operations.backups.RestoreOperations;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.items.BatchGetItemOperation;
 import dev.stator.core.operations.items.BatchWriteItemOperation;
@@ -146,7 +153,13 @@ public final class Operations {
             case GetRecordsRequest get -> GetRecordsOperation.start(get, context);
             case UnbuiltRequest unbuilt -> UnbuiltOperations.start(unbuilt, context);
             case DescribeContinuousBackupsRequest describe ->
-                    DescribeContinuousBackupsOperation.start(describe, context);
+                    ContinuousBackups.describe(describe, context);
+            case UpdateContinuousBackupsRequest update -> ContinuousBackups.update(update, context);
+            case RestoreTableToPointInTimeRequest restore ->
+                    RestoreOperations.restore(restore, context);
+            case RestoreArchivedTableRequest restore -> RestoreOperations.restore(restore, context);
+            case ListJobsRequest _ -> JobOperations.list(context);
+            case CancelJobRequest cancel -> JobOperations.cancel(cancel, context);
         }
     }
 }

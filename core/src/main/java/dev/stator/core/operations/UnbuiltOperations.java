@@ -1,17 +1,18 @@
 package dev.stator.core.operations;
 
-import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
+import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableDescriptor;
+
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -78,9 +79,7 @@ final class UnbuiltOperations {
                                     new ApiError.Validation(
                                             Messages.noSuchIndex(request.indexName().orElse("")))));
             case CREATE_BACKUP -> ofBackedUpTable(table -> fail(backupsUnavailable()));
-            case UPDATE_CONTINUOUS_BACKUPS -> ofBackedUpTable(table -> updateContinuousBackups());
-            case RESTORE_TABLE_TO_POINT_IN_TIME, EXPORT_TABLE_TO_POINT_IN_TIME ->
-                    ofBackedUpTable(this::noPointInTimeRecovery);
+            case EXPORT_TABLE_TO_POINT_IN_TIME -> ofBackedUpTable(this::refuseExport);
             default -> throw new IllegalArgumentException("built: " + request.operation());
         }
     }
@@ -140,14 +139,12 @@ final class UnbuiltOperations {
                                         : error));
     }
 
-    /** Where a request names the table by its ARN, the service may say so again, or nothing. */
+    /** Where a request names the table by its ARN, the service may say so again. */
     private String whichTable(String name) {
-        String given = request.tableName().orElse("");
-        return switch (request.operation()) {
-            case EXPORT_TABLE_TO_POINT_IN_TIME -> ": " + given;
-            case RESTORE_TABLE_TO_POINT_IN_TIME -> given.equals(name) ? ": " + name : "";
-            default -> ": " + name;
-        };
+        return ": "
+                + (request.operation() == Operation.EXPORT_TABLE_TO_POINT_IN_TIME
+                        ? request.tableName().orElse("")
+                        : name);
     }
 
     private static ApiError backupsUnavailable() {
@@ -155,18 +152,11 @@ final class UnbuiltOperations {
                 "Backups have not yet been enabled for this table");
     }
 
-    private void updateContinuousBackups() {
-        if (request.enables()) {
-            fail(backupsUnavailable());
-        } else {
-            context.answer(new DescribeContinuousBackupsResponse(Optional.empty()));
-        }
-    }
-
-    private void noPointInTimeRecovery(TableDescriptor table) {
+    private void refuseExport(TableDescriptor table) {
         fail(
-                new ApiError.PointInTimeRecoveryUnavailable(
-                        "Point in time recovery is not enabled for table '" + table.name() + "'"));
+                table.settings().recovery() == null
+                        ? RestoredTables.notEnabled(table.name())
+                        : unsupported());
     }
 
     private void listContributorInsights() {

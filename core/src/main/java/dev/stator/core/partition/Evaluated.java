@@ -14,8 +14,10 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.validation.ValueRules;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
 
 /** What a write comes to, given the item as it was. */
 sealed interface Evaluated {
@@ -32,6 +34,13 @@ sealed interface Evaluated {
     record Unchanged(Served answer) implements Evaluated {}
 
     Unchanged NOTHING_THERE = new Unchanged(new Written(Optional.empty(), Optional.empty(), 0, 0));
+
+    /** The answer to a load in a partition that clients have used. */
+    Refused LATE_LOAD =
+            new Refused(
+                    new ApiError.Validation(
+                            "The table is open to clients, and takes no more restored items"),
+                    0);
 
     /** The answer to a write whose command would be larger than a log entry may be. */
     static Refused tooLargeToStore(@Nullable StoredItem before) {
@@ -61,6 +70,11 @@ sealed interface Evaluated {
                             ? changed(write, before, item, indexes, Messages.ITEM_TOO_LARGE)
                             : new Unchanged(refused(Messages.NESTED_TOO_DEEP_TO_STORE, before));
             case Change.Update update -> update(write, before, update, indexes);
+            case Change.Load(Item item) ->
+                    before == null
+                            ? changed(write, null, item, indexes, Messages.ITEM_TOO_LARGE)
+                            : new Unchanged(
+                                    new ConditionFailed(Optional.empty(), before.sizeBytes()));
             case Change.Delete() ->
                     before == null
                             ? NOTHING_THERE

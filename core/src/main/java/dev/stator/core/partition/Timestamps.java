@@ -6,8 +6,10 @@ import dev.stator.core.wire.PartitionResponse.Served;
 import dev.stator.core.wire.PartitionResponse.Untimely;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
-import java.util.concurrent.TimeUnit;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.TimeUnit;
 
 /**
  * The timestamps of a partition's items, as its leader gives and checks them. That of an item only
@@ -102,6 +104,11 @@ final class Timestamps {
     long aheadMillis() {
         long micros = Math.max(maxDeleteMicros, maxSeenMicros) - nowMicros();
         return micros > SKEW_MICROS ? TimeUnit.MICROSECONDS.toMillis(micros) : 0;
+    }
+
+    /** Returns whether the partition, or one that it was split from, has ever deleted an item. */
+    boolean hasDeleted() {
+        return maxDeleteMicros > 0;
     }
 
     /** An item was deleted at this time, by this leader or an earlier one. */

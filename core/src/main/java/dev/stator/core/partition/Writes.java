@@ -9,6 +9,7 @@ import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.PartitionHost.Caller;
 import dev.stator.core.store.StoreValue;
+import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Expire;
 import dev.stator.core.wire.PartitionRequest.Finish;
 import dev.stator.core.wire.PartitionRequest.OnItem;
@@ -24,6 +25,9 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +38,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The writes under way at the leader of a partition.
@@ -214,6 +217,10 @@ final class Writes {
         Served conflict = prepared.conflictOfWrite(queue.key(), host.wallClockMillis());
         if (conflict != null) {
             answerUnchanged(queue, caller, conflict);
+            return;
+        }
+        if (write.change() instanceof PartitionRequest.Change.Load && timestamps.hasDeleted()) {
+            answerUnchanged(queue, caller, Evaluated.LATE_LOAD);
             return;
         }
         switch (evaluated(caller, () -> Evaluated.evaluate(write, queue.image(), local))) {

@@ -1,5 +1,6 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
@@ -22,7 +23,9 @@ import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.TableFound;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -154,6 +157,20 @@ public final class Router {
         core.agenda().begin(nowNanos);
         transactionCalls.clock(wallMillis);
         transactionCalls.callAdmin(request, then);
+        core.agenda().finish();
+    }
+
+    /** Writes a batch of a loader, as {@link LoadPort#load} describes it. */
+    public void load(
+            TableId table,
+            List<LoadPort.Row> rows,
+            Consumer<LoadPort.Outcome> then,
+            long nowNanos,
+            long wallMillis) {
+        core.agenda().begin(nowNanos);
+        transactionCalls.clock(wallMillis);
+        long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
+        LoadCall.start(transactionCalls, table, rows, deadline, then);
         core.agenda().finish();
     }
 

@@ -10,6 +10,7 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.TableClass;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -173,6 +174,8 @@ final class AdminCodec {
                 writer.writeZigzag(list.limit());
             }
             case AdminRequest.AboutNodes about -> write(writer, about);
+            case AdminRequest.AboutRecovery about -> RecoveryCodec.write(writer, about);
+            case AdminRequest.AboutJobs about -> RecoveryCodec.write(writer, about);
             case AdminRequest.AboutStreamResource about -> write(writer, about);
             case AdminRequest.ListTables(var accountId, var startAfter, int limit) -> {
                 writer.writeByte(LIST_TABLES);
@@ -283,7 +286,10 @@ final class AdminCodec {
                     DESCRIBE_STREAM_POLICY,
                     CHANGE_STREAM_POLICY ->
                     readAboutStreamResource(kind, reader);
-            default -> readAboutNodes(kind, reader);
+            default ->
+                    RecoveryCodec.isRequest(kind)
+                            ? RecoveryCodec.readRequest(kind, reader)
+                            : readAboutNodes(kind, reader);
         };
     }
 
@@ -510,6 +516,8 @@ final class AdminCodec {
                 Fields.writeList(writer, names, StreamFields::write);
                 writer.writeBoolean(more);
             }
+            case AdminResponse.Recovery recovery -> RecoveryCodec.write(writer, recovery);
+            case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
             case AdminResponse.Nodes(var nodes) -> writeNodes(writer, nodes);
             case AdminResponse.Groups(var groups, boolean more) -> {
                 writer.writeByte(GROUPS);
@@ -601,6 +609,8 @@ final class AdminCodec {
                     new AdminResponse.StreamNames(
                             Fields.readList(reader, 2, StreamFields::readName),
                             reader.readBoolean());
+            case RecoveryCodec.RECOVERY -> RecoveryCodec.readRecovery(reader);
+            case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));
             case NOT_LEADER ->
                     new AdminResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));

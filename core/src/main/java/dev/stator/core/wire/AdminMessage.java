@@ -8,10 +8,12 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableClass;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.ThroughputLimits;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -148,6 +150,43 @@ public sealed interface AdminMessage extends Message {
 
         /** Lets a node that is dead lose its replicas to others at once. */
         record ReplaceNode(String name) implements AboutNodes {}
+
+        /** A request about point-in-time recovery. */
+        sealed interface AboutRecovery extends AdminRequest {}
+
+        /**
+         * Asks for a table's window. It is not {@link ReadOnly}, because its answer may wait for
+         * the archive.
+         */
+        record DescribeRecovery(String accountId, String tableName) implements AboutRecovery {}
+
+        /**
+         * @param periodDays zero disables point-in-time recovery
+         */
+        record ChangeRecovery(String accountId, String tableName, int periodDays)
+                implements AboutRecovery {}
+
+        /**
+         * Restores a table that has point-in-time recovery.
+         *
+         * @param source the table as the router has found it
+         * @param target as in {@link CreateTable}
+         * @param atMillis empty for the latest restorable time
+         */
+        record RestoreTable(TableIdentity source, TableDescriptor target, Optional<Long> atMillis)
+                implements AboutRecovery {}
+
+        /** Restores any table that the archive has, for an operator. */
+        record RestoreArchivedTable(
+                String accountId, String tableName, String targetName, long atMillis)
+                implements AboutRecovery {}
+
+        /** A request about jobs. Its answer lists them. */
+        sealed interface AboutJobs extends AdminRequest {}
+
+        record ListJobs() implements AboutJobs, ReadOnly {}
+
+        record CancelJob(long id) implements AboutJobs {}
 
         /** Asks for a stream, also of a table that is no more. */
         record DescribeStream(String accountId, StreamName stream)
@@ -307,6 +346,23 @@ public sealed interface AdminMessage extends Message {
          * @param sinceMillis from when on they do, since 1970
          */
         record NamedStream(StreamDescriptor stream, long sinceMillis) implements AdminResponse {}
+
+        /**
+         * The point-in-time recovery of a table.
+         *
+         * @param periodDays zero where it is disabled
+         */
+        record Recovery(int periodDays, long earliestMillis, long latestMillis)
+                implements AdminResponse {
+            public static final Recovery DISABLED = new Recovery(0, 0, 0);
+        }
+
+        /** The unfinished jobs and those that have ended lately, the oldest first. */
+        record Jobs(List<Job> jobs) implements AdminResponse {
+            public Jobs {
+                jobs = List.copyOf(jobs);
+            }
+        }
 
         /** The tags of a stream, by their keys. */
         record Tags(SequencedMap<String, String> tags) implements AdminResponse {}

@@ -7,6 +7,7 @@ import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
+
 import java.util.List;
 
 /**
@@ -102,6 +103,9 @@ public final class FeatureLevel {
     /** Nodes spool for the archive, and auto-admin gives them orders. */
     public static final int ARCHIVE = 9;
 
+    /** Tables have point-in-time recovery, and jobs restore them. */
+    public static final int RESTORES = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 
@@ -119,6 +123,10 @@ public final class FeatureLevel {
             new ApiError.Validation(
                     "The nodes of the cluster cannot be listed and changed before all of them run a"
                             + " version of Stator that can do it");
+
+    public static final ApiError NO_RESTORES_YET =
+            new ApiError.ContinuousBackupsUnavailable(
+                    "Backups are not available before all nodes of the cluster run a version of Stator that has them");
 
     public static final ApiError NO_REPLACEMENT_YET =
             new ApiError.Validation(
@@ -193,6 +201,8 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
             case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
             case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
+            case AdminRequest.AboutRecovery _, AdminRequest.AboutJobs _ ->
+                    new AdminResponse.Failed(NO_RESTORES_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);

@@ -65,7 +65,8 @@ final class MessageLevels {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     SPLITS;
-            case ArchiveMessage.OrderSpool _, ArchiveMessage.SpoolReported _ -> FeatureLevel.ARCHIVE;
+            case ArchiveMessage.OrderSpool _, ArchiveMessage.SpoolReported _ ->
+                    FeatureLevel.ARCHIVE;
             case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };
@@ -100,8 +101,11 @@ final class MessageLevels {
 
     private static int of(PartitionRequest<?> request) {
         return switch (request) {
+            case PartitionRequest.Write write ->
+                    write.change() instanceof PartitionRequest.Change.Load
+                            ? FeatureLevel.RESTORES
+                            : FIRST;
             case PartitionRequest.Get _,
-                    PartitionRequest.Write _,
                     PartitionRequest.Range _,
                     PartitionRequest.Prepare _,
                     PartitionRequest.Finish _,
@@ -223,6 +227,13 @@ final class MessageLevels {
                     AdminRequest.ListEvents _ ->
                     NODES_JOIN;
             case AdminRequest.ReplaceNode _ -> PLACEMENT;
+            case AdminRequest.DescribeRecovery _,
+                    AdminRequest.ChangeRecovery _,
+                    AdminRequest.RestoreTable _,
+                    AdminRequest.RestoreArchivedTable _,
+                    AdminRequest.ListJobs _,
+                    AdminRequest.CancelJob _ ->
+                    FeatureLevel.RESTORES;
             case AdminRequest.ListPartitions _ -> SPLITS;
             case AdminRequest.DescribeStreamShards _ -> PARTITIONS_APART;
             case AdminRequest.ListStreamTags _,
@@ -269,6 +280,7 @@ final class MessageLevels {
             case AdminResponse.NodeAdded _, AdminResponse.Groups _, AdminResponse.Events _ ->
                     NODES_JOIN;
             case AdminResponse.Partitions _ -> SPLITS;
+            case AdminResponse.Recovery _, AdminResponse.Jobs _ -> FeatureLevel.RESTORES;
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;

@@ -6,6 +6,7 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
+
 import java.util.Optional;
 
 /** What is asked of partitions, and their answers. */
@@ -26,6 +27,8 @@ final class PartitionCodec {
 
     /** An update that writes keys of secondary indexes. */
     private static final int UPDATE_OF_INDEX_KEYS = 4;
+
+    private static final int LOAD = 5;
 
     private static final int WRITTEN = 1;
     private static final int CONDITION_FAILED = 2;
@@ -199,6 +202,10 @@ final class PartitionCodec {
                 }
             }
             case Change.Delete() -> writer.writeByte(DELETE);
+            case Change.Load(var item) -> {
+                writer.writeByte(LOAD);
+                ItemCodec.write(writer, item);
+            }
         }
     }
 
@@ -215,6 +222,7 @@ final class PartitionCodec {
                             ExpressionCodec.readUpdate(reader),
                             Fields.readList(reader, 2, PartitionCodec::readIndexKey));
             case DELETE -> new Change.Delete();
+            case LOAD -> new Change.Load(ItemCodec.readItem(reader));
             default -> throw Fields.unknown("kind of change", kind);
         };
     }

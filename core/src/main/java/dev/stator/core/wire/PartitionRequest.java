@@ -15,6 +15,7 @@ import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.KeyAttribute;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -184,6 +185,13 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
 
         /** The item is no more. Not an error where there was none. */
         record Delete() implements Change {}
+
+        /**
+         * The loader of a restore adds the item, unless the key has one or the partition has ever
+         * deleted one. A table opens only when it has all its items, and nothing is deleted before.
+         * So a load that arrives after that changes nothing, whatever clients have done meanwhile.
+         */
+        record Load(Item item) implements Change {}
     }
 
     /** An attribute that is a partition key or a sort key of a secondary index. */

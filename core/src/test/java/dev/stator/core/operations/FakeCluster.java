@@ -32,6 +32,9 @@ import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -44,7 +47,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster in memory, as operations see it: tables cut into real partitions, each of one replica,
@@ -511,7 +513,10 @@ final class FakeCluster {
                         new AdminResponse.Table(existing(name).descriptor, TableContents.NONE);
                 case AdminRequest.DeleteTable(String account, String name) -> delete(name);
                 case AdminRequest.AboutStreamResource _ -> FeatureLevel.answerOfOlder(request);
-                case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ -> new AdminResponse.Nodes(List.of());
+                case AdminRequest.AboutRecovery _, AdminRequest.AboutJobs _ ->
+                        FeatureLevel.answerOfOlder(request);
+                case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ ->
+                        new AdminResponse.Nodes(List.of());
                 case AdminRequest.UpdateTable(String account, String name, var change) -> {
                     Table table = existing(name);
                     TableDescriptor changing =

@@ -2,19 +2,20 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.model.error.ApiError;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class UnbuiltOperationsTest {
     private static final String ARN =
@@ -57,14 +58,6 @@ class UnbuiltOperationsTest {
                 assertThat(error).isNotInstanceOf(ApiError.UnknownOperation.class);
             }
         }
-    }
-
-    @Test
-    void whatIsOffMayBeSwitchedOff() {
-        assertThat(cluster.end(request(Operation.UPDATE_CONTINUOUS_BACKUPS, false)))
-                .isEqualTo(
-                        new FakeCluster.Ending.Answer(
-                                new DescribeContinuousBackupsResponse(Optional.empty())));
     }
 
     @Test

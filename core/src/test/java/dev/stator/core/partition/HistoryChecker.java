@@ -25,6 +25,7 @@ import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.LogEntry;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -200,6 +201,8 @@ final class HistoryChecker {
                     switch (write.change()) {
                         case PartitionRequest.Change.Put(Item item) -> Optional.of(item);
                         case PartitionRequest.Change.Delete() -> Optional.empty();
+                        case PartitionRequest.Change.Load(Item item) ->
+                                before.or(() -> Optional.of(item));
                         case PartitionRequest.Change.Update(Item key, var update, var _) ->
                                 Optional.ofNullable(update.apply(before.orElse(null), key));
                     };

@@ -7,6 +7,9 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSchema;
+
+import org.jspecify.annotations.Nullable;
+
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -17,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Messages as text that shows everything, arrays included: two are equal exactly if their texts
@@ -101,6 +103,7 @@ final class Described {
     private static boolean isUnsaid(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
                 || (name.equals("timeLeftMillis") && Integer.valueOf(0).equals(value))
+                || ((name.equals("recovery") || name.equals("restore")) && value == null)
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("usage") && Optional.empty().equals(value));
     }

@@ -7,8 +7,10 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
-import java.util.List;
+
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 /** A message that goes to a node below its level ends the connection, and all that is on it. */
 class FeatureLevelTest {
@@ -34,6 +36,7 @@ class FeatureLevelTest {
                     "CountReplicas DescribeReplicas NoteEvent ReplicaCounts AdminResponse.Replicas"
                             + " DigestWanted DigestFound NoDigest HealWanted HealEnded FindEntries DescribeScrubs AdminResponse.Scrubs"
                             + " OrderSpool SpoolReported DescribeArchive AdminResponse.Archive"
+                            + " Change.Load DescribeRecovery ChangeRecovery RestoreTable RestoreArchivedTable ListJobs CancelJob AdminResponse.Recovery AdminResponse.Jobs"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {

@@ -35,6 +35,17 @@ public record TableDescriptor(
         return identity.id();
     }
 
+    /** Returns whether a restore is filling the table. */
+    public boolean isRestoring() {
+        return settings.restore() != null;
+    }
+
+    /** Returns whether a restore keeps the table closed to clients. */
+    public boolean isClosed() {
+        Restore restore = settings.restore();
+        return restore != null && restore.isClosed();
+    }
+
     public KeySchema key() {
         return schema.key();
     }

@@ -195,7 +195,8 @@ public final class EmbeddedCluster implements RunningServer {
                 shards,
                 memory,
                 scrub,
-                archive);
+                archive,
+                routers.loads(watchLoop));
     }
 
     private void addMetrics(MetricSnapshots.Builder all) {

@@ -1,5 +1,6 @@
 package dev.stator.server.embedded;
 
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -69,7 +70,8 @@ final class EmbeddedNodes implements AutoCloseable {
             int shards,
             MemoryBudget memory,
             ScrubLimits scrub,
-            ProcessArchive archive) {}
+            ProcessArchive archive,
+            LoadPort loads) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -181,7 +183,8 @@ final class EmbeddedNodes implements AutoCloseable {
                         ClusterNews.NONE,
                         shared.memory(),
                         shared.scrub(),
-                        Optional.of(shared.archive().accessOf(genesis.clusterId())));
+                        Optional.of(shared.archive().accessOf(genesis.clusterId())),
+                        shared.loads());
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

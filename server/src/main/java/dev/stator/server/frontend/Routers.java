@@ -1,5 +1,6 @@
 package dev.stator.server.frontend;
 
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesRequest;
 import dev.stator.core.operations.api.Operation;
@@ -24,8 +25,14 @@ import dev.stator.server.runtime.RouterRunner;
 import dev.stator.server.seed.Seed;
 import dev.stator.server.seed.SeedException;
 import dev.stator.server.transport.Transport;
+
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,9 +45,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The request routers of this process: one for each event loop of HTTP. */
 public final class Routers implements ApiHandler, LocalTransport.RouterSide {
@@ -103,6 +107,15 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      */
     public void administer(EventLoop loop, AdminRequest request, Consumer<AdminResponse> then) {
         router(OPERATORS, loop).administer(request, then);
+    }
+
+    /**
+     * Returns the port through which the loaders of jobs write.
+     *
+     * @param loop runs the router, if a load has to create it
+     */
+    public LoadPort loads(EventLoop loop) {
+        return (table, rows, then) -> router(OPERATORS, loop).load(table, rows, then);
     }
 
     /**

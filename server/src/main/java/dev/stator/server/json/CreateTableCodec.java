@@ -9,11 +9,14 @@ import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
 import dev.stator.model.table.BillingMode;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JsonGenerator;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /** CreateTable. */
 final class CreateTableCodec {
@@ -71,9 +74,11 @@ final class CreateTableCodec {
                                 KeySchemaReader.keySchema(
                                         in, "keySchema", KEY_LENGTH_MAX, ofKeySchema);
                 case "LocalSecondaryIndexes" ->
-                        localIndexes = IndexReader.local(in, ofLocalIndexes);
+                        localIndexes =
+                                IndexReader.local(in, "localSecondaryIndexes", ofLocalIndexes);
                 case "GlobalSecondaryIndexes" ->
-                        globalIndexes = IndexReader.global(in, ofGlobalIndexes);
+                        globalIndexes =
+                                IndexReader.global(in, "globalSecondaryIndexes", ofGlobalIndexes);
                 case "Tags" -> tags = TableOptionsReader.tags(in);
                 case "ResourcePolicy" -> resourcePolicy = in.string();
                 default -> readSettingOrSkip(member, in);

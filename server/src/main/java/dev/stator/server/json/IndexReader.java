@@ -7,6 +7,7 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.server.json.RequestReader.Position;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,11 +19,11 @@ final class IndexReader {
 
     private IndexReader() {}
 
-    static List<LocalSecondaryIndex> local(RequestReader in, Violations violations) {
+    static List<LocalSecondaryIndex> local(RequestReader in, String member, Violations violations) {
         List<LocalSecondaryIndex> indexes = new ArrayList<>();
         in.beginList();
         while (in.nextElement()) {
-            String path = "localSecondaryIndexes." + (indexes.size() + 1) + ".member";
+            String path = member + "." + (indexes.size() + 1) + ".member";
             in.beginStructure(Position.VALUE);
             Parts parts = Parts.read(in, path, LOCAL_KEY_LENGTH_MAX, violations);
             indexes.add(
@@ -31,11 +32,12 @@ final class IndexReader {
         return indexes;
     }
 
-    static List<GlobalSecondaryIndex> global(RequestReader in, Violations violations) {
+    static List<GlobalSecondaryIndex> global(
+            RequestReader in, String member, Violations violations) {
         List<GlobalSecondaryIndex> indexes = new ArrayList<>();
         in.beginList();
         while (in.nextElement()) {
-            String path = "globalSecondaryIndexes." + (indexes.size() + 1) + ".member";
+            String path = member + "." + (indexes.size() + 1) + ".member";
             in.beginStructure(Position.VALUE);
             indexes.add(globalMembers(in, path, violations));
         }

@@ -15,6 +15,7 @@ import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableClass;
+
 import java.util.List;
 
 /**
@@ -122,6 +123,8 @@ final class MemberConstraints {
             List.of(BillingMode.PROVISIONED, BillingMode.PAY_PER_REQUEST);
     static final EnumMember<BillingMode> BILLING_MODE =
             new EnumMember<>("billingMode", BILLING_MODES);
+    static final EnumMember<BillingMode> BILLING_MODE_OVERRIDE =
+            new EnumMember<>("billingModeOverride", BILLING_MODES);
     static final EnumMember<BillingMode> TABLE_THROUGHPUT_MODE =
             new EnumMember<>("tableThroughputMode", BILLING_MODES);
     static final EnumMember<StreamViewType> STREAM_VIEW_TYPE =

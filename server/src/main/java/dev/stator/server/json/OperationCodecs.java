@@ -1,8 +1,8 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.BatchGetItemResponse;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
@@ -24,6 +24,7 @@ import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.GetResourcePolicyResponse;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.GroupsResponse;
+import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.api.ListStreamsResponse;
 import dev.stator.core.operations.api.ListTablesResponse;
 import dev.stator.core.operations.api.ListTagsOfResourceResponse;
@@ -33,6 +34,7 @@ import dev.stator.core.operations.api.PartitionsResponse;
 import dev.stator.core.operations.api.PutItemResponse;
 import dev.stator.core.operations.api.PutResourcePolicyResponse;
 import dev.stator.core.operations.api.QueryResponse;
+import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.api.ScrubsResponse;
 import dev.stator.core.operations.api.TagResourceResponse;
@@ -43,13 +45,15 @@ import dev.stator.core.operations.api.UntagResourceResponse;
 import dev.stator.core.operations.api.UpdateItemResponse;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.api.UpdateTimeToLiveResponse;
+
+import tools.jackson.core.JsonGenerator;
+
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The map from the catalogue of operations to what reads their requests and writes their responses.
@@ -81,7 +85,11 @@ final class OperationCodecs {
                 GroupsCodec::readEvents,
                 EventsResponse.class,
                 GroupsCodec::write);
-        add(Operation.DESCRIBE_ARCHIVE, ArchiveCodec::read, ArchiveResponse.class, ArchiveCodec::write);
+        add(
+                Operation.DESCRIBE_ARCHIVE,
+                ArchiveCodec::read,
+                ArchiveResponse.class,
+                ArchiveCodec::write);
         add(Operation.DRAIN_NODE, NodesCodec::readDrain, NodesResponse.class, NodesCodec::write);
         add(Operation.REMOVE_NODE, NodesCodec::readRemove, NodesResponse.class, NodesCodec::write);
         add(
@@ -204,6 +212,23 @@ final class OperationCodecs {
                 DescribeContinuousBackupsCodec::read,
                 DescribeContinuousBackupsResponse.class,
                 DescribeContinuousBackupsCodec::write);
+        add(
+                Operation.UPDATE_CONTINUOUS_BACKUPS,
+                UpdateContinuousBackupsCodec::read,
+                DescribeContinuousBackupsResponse.class,
+                DescribeContinuousBackupsCodec::write);
+        add(
+                Operation.RESTORE_TABLE_TO_POINT_IN_TIME,
+                RestoreCodec::read,
+                RestoreTableResponse.class,
+                RestoreCodec::write);
+        add(
+                Operation.RESTORE_ARCHIVED_TABLE,
+                RestoreCodec::readArchived,
+                RestoreTableResponse.class,
+                RestoreCodec::write);
+        add(Operation.LIST_JOBS, JobsCodec::readList, JobsResponse.class, JobsCodec::write);
+        add(Operation.CANCEL_JOB, JobsCodec::readCancel, JobsResponse.class, JobsCodec::write);
     }
 
     private void addTagsAndPolicies() {

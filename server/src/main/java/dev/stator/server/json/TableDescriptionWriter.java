@@ -8,13 +8,16 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndexDescription;
 import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.ProvisionedThroughputDescription;
+import dev.stator.core.operations.api.RestoreSummary;
 import dev.stator.core.operations.api.SseDescription;
 import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableClassSummary;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.WarmThroughputDescription;
-import java.util.List;
+
 import tools.jackson.core.JsonGenerator;
+
+import java.util.List;
 
 /**
  * Writes descriptions of tables and indexes, with their members by name as the service has them.
@@ -37,6 +40,7 @@ final class TableDescriptionWriter {
         writeLocalIndexes(table.localSecondaryIndexes(), out);
         table.onDemandThroughput().ifPresent(bounds -> writeOnDemand(bounds, out));
         table.provisionedThroughput().ifPresent(units -> writeProvisioned(units, out));
+        table.restoreSummary().ifPresent(summary -> writeRestore(summary, out));
         table.sseDescription().ifPresent(sse -> writeSse(sse, out));
         table.streamSpecification().ifPresent(stream -> writeStream(stream, out));
         StringsWriter.writeOptional("TableArn", table.tableArn(), out);
@@ -174,6 +178,14 @@ final class TableDescriptionWriter {
         out.writeBooleanProperty("StreamEnabled", stream.streamEnabled());
         stream.streamViewType()
                 .ifPresent(type -> out.writeStringProperty("StreamViewType", type.name()));
+        out.writeEndObject();
+    }
+
+    private static void writeRestore(RestoreSummary summary, JsonGenerator out) {
+        out.writeObjectPropertyStart("RestoreSummary");
+        StringsWriter.writeTime("RestoreDateTime", summary.restoreMillis(), out);
+        out.writeBooleanProperty("RestoreInProgress", true);
+        out.writeStringProperty("SourceTableArn", summary.sourceTableArn());
         out.writeEndObject();
     }
 

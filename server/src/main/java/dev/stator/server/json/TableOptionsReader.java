@@ -6,10 +6,12 @@ import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.json.RequestReader.Position;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the settings that CreateTable and UpdateTable share, and tags. */
 final class TableOptionsReader {
@@ -22,7 +24,7 @@ final class TableOptionsReader {
     boolean read(String member, RequestReader in, Violations violations) {
         switch (member) {
             case "StreamSpecification" -> stream = stream(in, violations);
-            case "SSESpecification" -> sse = sse(in, violations);
+            case "SSESpecification" -> sse = sse(in, "sSESpecification", violations);
             case "TableClass" -> tableClass = in.string();
             case "DeletionProtectionEnabled" -> deletionProtectionEnabled = in.bool();
             default -> {
@@ -70,7 +72,7 @@ final class TableOptionsReader {
                         "streamSpecification", viewType, violations));
     }
 
-    private static SseSpecification sse(RequestReader in, Violations violations) {
+    static SseSpecification sse(RequestReader in, String path, Violations violations) {
         Boolean enabled = null;
         String type = null;
         String keyId = null;
@@ -85,12 +87,11 @@ final class TableOptionsReader {
             }
         }
         if (keyId != null) {
-            MemberConstraints.KMS_MASTER_KEY_ID.checkRequired(
-                    "sSESpecification", keyId, violations);
+            MemberConstraints.KMS_MASTER_KEY_ID.checkRequired(path, keyId, violations);
         }
         return new SseSpecification(
                 Optional.ofNullable(enabled),
-                MemberConstraints.SSE_TYPE.check("sSESpecification", type, violations),
+                MemberConstraints.SSE_TYPE.check(path, type, violations),
                 Optional.ofNullable(keyId));
     }
 

@@ -5,9 +5,11 @@ import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.server.json.RequestReader.Position;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the three kinds of throughput of a table or of a global secondary index. */
 final class ThroughputReader {
@@ -40,8 +42,7 @@ final class ThroughputReader {
                 Optional.ofNullable(warm));
     }
 
-    private static ProvisionedThroughput provisioned(
-            RequestReader in, String path, Violations violations) {
+    static ProvisionedThroughput provisioned(RequestReader in, String path, Violations violations) {
         Units units = Units.read(in, "ReadCapacityUnits", "WriteCapacityUnits");
         MemberConstraints.WRITE_CAPACITY_UNITS.checkRequired(path, units.write(), violations);
         MemberConstraints.READ_CAPACITY_UNITS.checkRequired(path, units.read(), violations);
@@ -49,7 +50,7 @@ final class ThroughputReader {
                 units.read() == null ? 1 : units.read(), units.write() == null ? 1 : units.write());
     }
 
-    private static OnDemandThroughput onDemand(RequestReader in) {
+    static OnDemandThroughput onDemand(RequestReader in) {
         Units units = Units.read(in, "MaxReadRequestUnits", "MaxWriteRequestUnits");
         return new OnDemandThroughput(optional(units.read()), optional(units.write()));
     }

@@ -4,12 +4,15 @@ import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.model.error.ApiException;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JsonGenerator;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The operations whose feature is not built. Of a request only what it is about is read, and
@@ -35,7 +38,7 @@ final class UnbuiltCodec {
         while ((member = in.nextMember()) != null) {
             present.add(member);
             switch (member) {
-                case "TableName", "SourceTableName", "SourceTableArn" -> tableName = in.string();
+                case "TableName" -> tableName = in.string();
                 case "IndexName" -> indexName = in.string();
                 case "TargetTableName" -> target = in.string();
                 default -> {
@@ -84,7 +87,7 @@ final class UnbuiltCodec {
     }
 
     /** Some operations tell in words of their own that a name is too short or long. */
-    private static void checkLength(String member, @Nullable String name) {
+    static void checkLength(String member, @Nullable String name) {
         int length = name == null ? NAME_LENGTH_MIN : name.length();
         if (length < NAME_LENGTH_MIN || length > NAME_LENGTH_MAX) {
             throw ApiException.validation(
@@ -130,8 +133,7 @@ final class UnbuiltCodec {
         return switch (operation) {
             case CREATE_BACKUP -> List.of("BackupName");
             case RESTORE_TABLE_FROM_BACKUP -> List.of("TargetTableName", "BackupArn");
-            case RESTORE_TABLE_TO_POINT_IN_TIME -> List.of("TargetTableName");
-            case UPDATE_CONTINUOUS_BACKUPS -> List.of("PointInTimeRecoverySpecification");
+
             case EXPORT_TABLE_TO_POINT_IN_TIME -> List.of("TableArn", "S3Bucket");
             case IMPORT_TABLE ->
                     List.of("S3BucketSource", "InputFormat", "TableCreationParameters");
@@ -157,8 +159,7 @@ final class UnbuiltCodec {
                     LIST_IMPORTS,
                     LIST_GLOBAL_TABLES,
                     LIST_CONTRIBUTOR_INSIGHTS,
-                    IMPORT_TABLE,
-                    RESTORE_TABLE_TO_POINT_IN_TIME ->
+                    IMPORT_TABLE ->
                     false;
             default -> resourceMember(operation).isEmpty() || isKinesis(operation);
         };

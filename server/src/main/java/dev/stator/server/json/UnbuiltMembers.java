@@ -1,10 +1,11 @@
 package dev.stator.server.json;
 
 import dev.stator.model.error.ApiException;
-import dev.stator.server.json.RequestReader.Position;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the service model demands of the members of requests whose feature is not built: they are
@@ -14,8 +15,6 @@ final class UnbuiltMembers {
     private static final Set<String> INTEGERS = Set.of("Limit", "MaxResults", "PageSize");
     private static final StringMember BACKUP_NAME = new StringMember("backupName", 3, 255, true);
     private static final StringMember STREAM_ARN = new StringMember("streamArn", 37, 1024, false);
-    private static final NumberMember RECOVERY_DAYS =
-            new NumberMember("recoveryPeriodInDays", 1, 35);
     private static final List<String> INSIGHTS_ACTIONS = List.of("ENABLE", "DISABLE");
     private static final List<String> INSIGHTS_MODES =
             List.of("THROTTLED_KEYS", "ACCESSED_AND_THROTTLED_KEYS");
@@ -23,7 +22,6 @@ final class UnbuiltMembers {
 
     private final Violations violations = new Violations();
     private boolean enables;
-    private boolean disablesForDays;
     private int topK;
     private long earliest = Long.MIN_VALUE;
     private long latest = Long.MAX_VALUE;
@@ -39,11 +37,6 @@ final class UnbuiltMembers {
      * @throws ApiException (validation)
      */
     void checkTogether() {
-        if (disablesForDays) {
-            throw ApiException.validation(
-                    "Invalid Request: Cannot specify RecoveryPeriodInDays when disabling"
-                            + " point-in-time recovery.");
-        }
         if (earliest > latest) {
             throw ApiException.validation(
                     "One or more parameter values were invalid: Time range lower bound must be less"
@@ -73,7 +66,6 @@ final class UnbuiltMembers {
             }
             case "ContributorInsightsMode" ->
                     checkEnum("contributorInsightsMode", in.string(), INSIGHTS_MODES);
-            case "PointInTimeRecoverySpecification" -> readPointInTimeRecovery(in);
             case "BackupName" -> BACKUP_NAME.check(in.string(), violations);
             case "TimeRangeLowerBound" -> earliest = in.longInteger();
             case "TimeRangeUpperBound" -> latest = in.longInteger();
@@ -118,31 +110,6 @@ final class UnbuiltMembers {
     private void checkEnum(String path, String value, List<String> constants) {
         if (!constants.contains(value)) {
             violations.add(value, path, "Member must satisfy enum value set: " + constants);
-        }
-    }
-
-    private void readPointInTimeRecovery(RequestReader in) {
-        String path = "pointInTimeRecoverySpecification";
-        boolean given = false;
-        Integer days = null;
-        in.beginStructure(Position.MEMBER);
-        String member;
-        while ((member = in.nextMember()) != null) {
-            switch (member) {
-                case "PointInTimeRecoveryEnabled" -> {
-                    enables = in.bool();
-                    given = true;
-                }
-                case "RecoveryPeriodInDays" -> days = in.integer();
-                default -> in.skip();
-            }
-        }
-        if (days != null) {
-            RECOVERY_DAYS.checkRequired(path, days.longValue(), violations);
-            disablesForDays = given && !enables;
-        }
-        if (!given) {
-            violations.addNull(path + ".pointInTimeRecoveryEnabled");
         }
     }
 }

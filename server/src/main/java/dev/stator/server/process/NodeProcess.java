@@ -250,7 +250,9 @@ final class NodeProcess implements RunningServer {
                                 memory)
                         .with(news)
                         .with(config.scrub())
-                        .withArchive(archive.map(opened -> opened.accessOf(genesis.clusterId()))),
+                        .withArchive(
+                                archive.map(opened -> opened.accessOf(genesis.clusterId())),
+                                own.loads(threads.rpc().next())),
                 files,
                 transport,
                 threads.ofLoops(),

@@ -3,6 +3,7 @@ package dev.stator.server.runtime;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -14,12 +15,15 @@ import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs what a node does besides storing: MemDS and auto-admin, on one loop. */
 public final class ControlRunner implements EventLoop.Owner {
@@ -38,6 +42,7 @@ public final class ControlRunner implements EventLoop.Owner {
     private final AutoAdmin admin;
     private final UsageGauge usage;
     private final GroupChanges changes;
+    private final Optional<JobRunner> jobs;
 
     public ControlRunner(
             NodePlan plan,
@@ -53,6 +58,7 @@ public final class ControlRunner implements EventLoop.Owner {
                 new MemDs(
                         Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
         memDs.become(plan.founders());
+        this.jobs = plan.archive().map(archive -> new JobRunner(plan, archive, this::jobsFailed));
         this.admin =
                 new AutoAdmin(
                         Address.admin(plan.self()),
@@ -60,7 +66,23 @@ public final class ControlRunner implements EventLoop.Owner {
                         AdminPeriods.of(plan.caches().routerCacheNanos())
                                 .withStreams(StreamProperties.periods()),
                         transport::send,
-                        new Host(plan.news(), usage, changes, replicas, plan.shardsOfEachTable()));
+                        new Host(
+                                plan.news(),
+                                usage,
+                                changes,
+                                replicas,
+                                plan.shardsOfEachTable(),
+                                jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
+                                plan.archive()
+                                        .filter(archive -> archive.settleLagMillis() == 0)
+                                        .isPresent()));
+    }
+
+    /** Fails the loop, and with it the node. */
+    private void jobsFailed(Throwable cause) {
+        loop.execute(() -> {
+            throw new IllegalStateException("the worker of jobs has failed", cause);
+        });
     }
 
     private record Host(
@@ -68,7 +90,9 @@ public final class ControlRunner implements EventLoop.Owner {
             UsageGauge gauge,
             GroupChanges changes,
             OwnReplicas replicas,
-            int shardsOfEachTable)
+            int shardsOfEachTable,
+            JobWorker jobWorker,
+            boolean settlesAtOnce)
             implements AdminHost {
         @Override
         public NodeUsage usage() {
@@ -121,10 +145,12 @@ public final class ControlRunner implements EventLoop.Owner {
 
     public void start() {
         loop.start(this);
+        jobs.ifPresent(JobRunner::start);
     }
 
     public void close() {
         loop.close();
+        jobs.ifPresent(JobRunner::close);
     }
 
     public NodeUsage usage() {

@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param shards the same number on all nodes
  * @param indexes shared by all nodes of a cluster that is in one process
  * @param archive empty in a cluster without the setting
+ * @param loads leads to a request router of the process, for the writes of jobs
  */
 public record NodePlan(
         String name,
@@ -30,7 +32,8 @@ public record NodePlan(
         ClusterNews news,
         MemoryBudget memory,
         ScrubLimits scrub,
-        Optional<ArchiveAccess> archive) {
+        Optional<ArchiveAccess> archive,
+        LoadPort loads) {
 
     public NodePlan {
         founders = List.copyOf(founders);
@@ -56,24 +59,27 @@ public record NodePlan(
                 ClusterNews.NONE,
                 memory,
                 ScrubLimits.DEFAULT,
-                Optional.empty());
+                Optional.empty(),
+                (_, _, then) ->
+                        then.accept(new LoadPort.Deferred("The process has no request router")));
     }
 
     public NodePlan with(ClusterNews others) {
         return new NodePlan(
                 name, self, founders, shards, timing, caches, indexes, others, memory, scrub,
-                archive);
+                archive, loads);
     }
 
     public NodePlan with(ScrubLimits limits) {
         return new NodePlan(
                 name, self, founders, shards, timing, caches, indexes, news, memory, limits,
-                archive);
+                archive, loads);
     }
 
-    public NodePlan withArchive(Optional<ArchiveAccess> access) {
+    public NodePlan withArchive(Optional<ArchiveAccess> access, LoadPort port) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, access);
+                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, access,
+                port);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.stator.server.runtime;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.Operations;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.Operation;
@@ -14,9 +15,16 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
+
 import io.netty.channel.EventLoop;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,9 +34,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the request router of one event loop of HTTP: requests are parsed, routed and answered on
@@ -179,6 +184,13 @@ public final class RouterRunner {
                 contained(() ->
                         router.administer(
                                 request, then, clock.getAsLong(), wallMillis.getAsLong())));
+    }
+
+    /** Writes a batch of a loader; from any thread. */
+    public void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
+        execute(() ->
+                contained(() ->
+                        router.load(table, rows, then, clock.getAsLong(), wallMillis.getAsLong())));
     }
 
     /** Tells whether a MemDS node answers; from any thread. */

@@ -110,6 +110,7 @@ final class StoredLevels {
             case "events" -> OptionalInt.of(4);
             case "archive" -> OptionalInt.of(9);
             case "part" -> OptionalInt.of(6);
+            case "jobs" -> OptionalInt.of(9);
             default -> OptionalInt.empty();
         };
     }

@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -11,6 +12,7 @@ import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -26,8 +28,7 @@ public final class ArchiveAdmin {
 
     public ArchiveAdmin(AdminContext context, long term) {
         this.context = context;
-        control =
-                context.host().archive().map(port -> new ArchiveControl(context, port, term));
+        control = context.host().archive().map(port -> new ArchiveControl(context, port, term));
     }
 
     // ---- For other features
@@ -40,6 +41,11 @@ public final class ArchiveAdmin {
     /** Returns whether the table is archived; {@link TableId#NONE} is the system group's. */
     public boolean isArchived(TableId table) {
         return isAvailable() && control.orElseThrow().tables().contains(table);
+    }
+
+    /** Returns whether every table is archived, with or without point-in-time recovery. */
+    public boolean archivesAll() {
+        return context.host().archive().filter(ArchivePort::archivesAll).isPresent();
     }
 
     /** Returns the epoch to read from, once it is known to hold this cluster's history. */

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.context;
 
+import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.NodeRole;
@@ -9,6 +10,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableStatus;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -49,6 +51,12 @@ public final class AdminErrors {
                     "Subscriber limit exceeded: Only "
                             + MAX_TABLES_CHANGING
                             + " tables can be created, updated, or deleted simultaneously");
+    public static final ApiError TOO_MANY_RESTORES =
+            new ApiError.LimitExceeded(
+                    "Subscriber limit exceeded: Only "
+                            + JobList.UNFINISHED_MAX
+                            + " restore operations can be performed simultaneously");
+
     public static final ApiError TOO_MANY_TABLES =
             new ApiError.LimitExceeded(
                     "Subscriber limit exceeded: There is a limit of "

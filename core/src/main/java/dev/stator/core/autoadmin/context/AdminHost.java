@@ -66,6 +66,14 @@ public interface AdminHost {
         return Optional.empty();
     }
 
+    /**
+     * Returns whether the archive can settle the present moment on demand, because all nodes have
+     * one clock.
+     */
+    default boolean settlesAtOnce() {
+        return false;
+    }
+
     /** Returns the worker that runs the jobs while this auto-admin leads. */
     default JobWorker jobWorker() {
         return JobWorker.NONE;

@@ -6,6 +6,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.replication.Invariants;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,7 @@ public final class ClusterRecords {
     private final SystemRecord<NodeList> nodes;
     private final SystemRecord<EventList> events;
     private final SystemRecord<EpochRecord> epoch;
+    private final SystemRecord<JobList> jobs;
 
     /** The stored counters, which are ahead of {@link #counters} by the reserved identifiers. */
     private final SystemRecord<Counters> reserved;
@@ -68,6 +70,7 @@ public final class ClusterRecords {
         nodes = new SystemRecord<>(SystemItems.nodesFormat(founders), partition, writer);
         events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
         epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
+        jobs = new SystemRecord<>(JobList.FORMAT, partition, writer);
         reserved = new SystemRecord<>(SystemItems.COUNTERS_FORMAT, partition, writer);
     }
 
@@ -99,6 +102,10 @@ public final class ClusterRecords {
     /** Returns the archive's epoch as {@link #loadEpoch} has read it, or a write has left it. */
     public EpochRecord epoch() {
         return epoch.value();
+    }
+
+    public JobList jobs() {
+        return jobs.value();
     }
 
     /** Returns the next identifiers to allocate. */
@@ -166,7 +173,7 @@ public final class ClusterRecords {
                         read -> {
                             Counters reservedBefore = reserved.value();
                             loadAtOnce(
-                                    List.of(level, nodes, events, reserved),
+                                    List.of(level, nodes, events, jobs, reserved),
                                     () -> {
                                         // The reserved identifiers stay usable unless another write
                                         // has moved the counters.
@@ -239,6 +246,10 @@ public final class ClusterRecords {
 
     public void replace(EpochRecord before, EpochRecord after, Consumer<Commit> then) {
         epoch.replace(before, after, then);
+    }
+
+    public void replace(JobList before, JobList after, Consumer<Commit> then) {
+        jobs.replace(before, after, then);
     }
 
     public void raise(ClusterLevel higher, Consumer<Commit> then) {

@@ -23,11 +23,13 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableDescriptorCodec;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the items of the system group. This is a stored format: every earlier version must stay
@@ -54,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * pk "events"   sk "cluster"           Events (EventList), RecordVersion, WriteId
  * pk "archive"  sk "epoch"             Epoch, SinceMillis, Cause, Tokens (EpochRecord),
  *                                      RecordVersion, WriteId; from level 9 on
+ * pk "jobs"     sk "cluster"           Jobs (JobList), RecordVersion, WriteId; from level 9 on
  * pk "counter"  sk "ids"               NextTable, NextGroup, RecordVersion, WriteId
  * </pre>
  *

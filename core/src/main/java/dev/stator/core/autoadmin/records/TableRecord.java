@@ -6,14 +6,19 @@ import dev.stator.model.Item;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.Restore;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +27,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Auto-admin's record of one table.
@@ -160,6 +164,19 @@ public record TableRecord(
         return changed(sameTable).with(version, sameStreams, isDefined);
     }
 
+    // ---- Restores
+
+    /** Returns whether a restore is filling the table, and is in this phase. */
+    public boolean isIn(Restore.Phase phase) {
+        Restore restore = table.settings().restore();
+        return restore != null && restore.phase() == phase;
+    }
+
+    /** Returns the next version, with another state of the restore or without one. */
+    public TableRecord withRestore(@Nullable Restore restore) {
+        return changed(table.withSettings(table.settings().withRestore(restore)));
+    }
+
     // ---- Streams
 
     /** Returns the table's current or last stream; null if it has none, or that is forgotten. */
@@ -171,9 +188,28 @@ public record TableRecord(
     public TableDefinition definition() {
         StreamRecord latest = latestStream();
         return new TableDefinition(
-                table.schema(),
+                schemaOfPartitions(),
                 latest == null ? table.settings().stream() : latest.settings(),
                 table.settings().timeToLive());
+    }
+
+    /**
+     * The partitions of a restored table learn of its global indexes after the load, and backfill
+     * them.
+     */
+    private TableSchema schemaOfPartitions() {
+        TableSchema schema = table.schema();
+        if (isIn(Restore.Phase.LOADING)) {
+            return schema.withGlobalIndexes(List.of());
+        }
+        if (!isIn(Restore.Phase.INDEXING)) {
+            return schema;
+        }
+        SecondaryIndex.State backfilling = new SecondaryIndex.State(IndexStatus.CREATING, true);
+        return schema.withGlobalIndexes(
+                schema.globalIndexes().stream()
+                        .map(index -> index.withState(backfilling))
+                        .toList());
     }
 
     /** Returns this version with its streams matched to its settings, and marked as not defined. */

@@ -7,7 +7,9 @@ import dev.stator.core.wire.TableContents;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,11 @@ public final class Descriptions {
     }
 
     public AdminResponse of(TableDescriptor table) {
-        return new AdminResponse.Table(table.outline(), contents(table));
+        TableDescriptor outline = table.outline();
+        // A restored table is ACTIVE in its record, so that its partitions are split and moved.
+        return new AdminResponse.Table(
+                table.isRestoring() ? outline.withStatus(TableStatus.CREATING) : outline,
+                contents(table));
     }
 
     private TableContents contents(TableDescriptor table) {

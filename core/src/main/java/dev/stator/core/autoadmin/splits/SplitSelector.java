@@ -10,6 +10,7 @@ import dev.stator.core.wire.SplitMessage.Verdict;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.Restore;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
@@ -17,6 +18,7 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -101,6 +103,7 @@ final class SplitSelector {
                 record.status() == TableStatus.ACTIVE
                         && record.isDefined()
                         && record.changingIndex().isEmpty()
+                        && !record.isIn(Restore.Phase.INDEXING)
                         && record.splits().stream()
                                 .noneMatch(split -> split.parent().equals(wish.parent()))
                         && partitions.size() + record.splits().size()

@@ -3,15 +3,18 @@ package dev.stator.core.autoadmin.tables;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
 import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableStatus;
+
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -49,10 +52,10 @@ final class CreateTask extends TableTask {
     private Optional<ApiError> refusal() {
         Optional<TableRecord> existing = tables().find(wanted.accountId(), wanted.name());
         if (existing.isPresent()) {
-            return Optional.of(
-                    existing.get().status() == TableStatus.CREATING
-                            ? AdminErrors.beingCreated(wanted.name())
-                            : AdminErrors.exists(wanted.name()));
+            return Optional.of(nameTaken(existing.get()));
+        }
+        if (wanted.isRestoring() && restores() >= JobList.UNFINISHED_MAX) {
+            return Optional.of(AdminErrors.TOO_MANY_RESTORES);
         }
         if (wanted.settings().stream() != null && records().level() < FeatureLevel.STREAMS) {
             return Optional.of(FeatureLevel.NO_STREAMS_YET);
@@ -61,6 +64,26 @@ final class CreateTask extends TableTask {
             return Optional.of(AdminErrors.TOO_MANY_TABLES);
         }
         return mayChangeOneMore() ? Optional.empty() : Optional.of(AdminErrors.TOO_MANY_CHANGING);
+    }
+
+    private ApiError nameTaken(TableRecord existing) {
+        Restore running = existing.table().settings().restore();
+        if (wanted.isRestoring()) {
+            return running == null
+                    ? new ApiError.TableAlreadyExists("Table already exists: " + wanted.name())
+                    : new ApiError.TableInUse(
+                            "Table: "
+                                    + wanted.name()
+                                    + " is already being restored from table: "
+                                    + running.sourceName());
+        }
+        return existing.status() == TableStatus.CREATING || running != null
+                ? AdminErrors.beingCreated(wanted.name())
+                : AdminErrors.exists(wanted.name());
+    }
+
+    private long restores() {
+        return tables().all().stream().filter(record -> record.table().isRestoring()).count();
     }
 
     private void counted(Commit commit, TableDescriptor placed) {

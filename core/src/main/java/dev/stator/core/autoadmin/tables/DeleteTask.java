@@ -8,6 +8,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableStatus;
+
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -51,7 +52,7 @@ final class DeleteTask extends TableTask {
         if (record.table().settings().deletionProtection()) {
             return Optional.of(AdminErrors.PROTECTED);
         }
-        if (record.status() == TableStatus.CREATING) {
+        if (record.status() == TableStatus.CREATING || record.table().isRestoring()) {
             return Optional.of(AdminErrors.beingCreated(request.tableName()));
         }
         for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {

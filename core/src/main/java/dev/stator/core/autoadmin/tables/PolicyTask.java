@@ -9,6 +9,7 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminRequest.ChangePolicy;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiException;
+
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -27,7 +28,7 @@ final class PolicyTask extends ClientTask {
     @Override
     public void start() {
         Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
-        if (found.isEmpty()) {
+        if (found.isEmpty() || found.get().table().isRestoring()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
         }

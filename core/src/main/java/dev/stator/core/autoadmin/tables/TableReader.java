@@ -19,6 +19,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,11 @@ final class TableReader {
         read(
                 request.accountId(),
                 request.tableName(),
-                item -> ResourcePolicy.described(SystemItems.policy(item)),
+                item ->
+                        SystemItems.decodeTable(item).table().isRestoring()
+                                ? new AdminResponse.Failed(
+                                        AdminErrors.notFound(request.tableName()))
+                                : ResourcePolicy.described(SystemItems.policy(item)),
                 reply);
     }
 

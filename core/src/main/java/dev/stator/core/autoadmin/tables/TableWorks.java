@@ -6,6 +6,7 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
+
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,7 +25,7 @@ final class TableWorks {
     /** A table has at most one work of each kind. They advance in this order. */
     private enum Kind {
         HOSTING,
-        /** Creates or deletes an index, or deletes the table. */
+        /** Creates or deletes an index, completes a restore, or deletes the table. */
         STRUCTURE,
         UPDATE,
         DEFINITION
@@ -127,7 +128,10 @@ final class TableWorks {
     private void publishAndFollow(TableRecord record) {
         Work structure = of(record.id()).get(Kind.STRUCTURE);
         context.feed().publish(structure == null ? record : structure.announced(record));
-        follow(record, Kind.STRUCTURE, IndexWork::of);
+        follow(
+                record,
+                Kind.STRUCTURE,
+                record.table().isRestoring() ? RestoreWork::of : IndexWork::of);
         follow(record, Kind.UPDATE, UpdateWork::of);
         follow(record, Kind.DEFINITION, DefiningWork::of);
     }

@@ -13,6 +13,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class UpdateTask extends TableTask {
     @Override
     public void start() {
         Optional<TableRecord> found = tables().find(request.accountId(), request.tableName());
-        if (found.isEmpty()) {
+        if (found.isEmpty() || found.get().table().isRestoring()) {
             fail(AdminErrors.notFound(request.tableName()));
             return;
         }

@@ -1,9 +1,10 @@
 package dev.stator.core.operations.api;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The catalogue of what a client may ask for: the operations of the API. */
 public enum Operation {
@@ -29,6 +30,8 @@ public enum Operation {
     DESCRIBE_ENDPOINTS("DescribeEndpoints"),
     DESCRIBE_TIME_TO_LIVE("DescribeTimeToLive"),
     DESCRIBE_CONTINUOUS_BACKUPS("DescribeContinuousBackups"),
+    UPDATE_CONTINUOUS_BACKUPS("UpdateContinuousBackups"),
+    RESTORE_TABLE_TO_POINT_IN_TIME("RestoreTableToPointInTime"),
     LIST_TAGS_OF_RESOURCE("ListTagsOfResource"),
     TAG_RESOURCE("TagResource"),
     UNTAG_RESOURCE("UntagResource"),
@@ -50,14 +53,16 @@ public enum Operation {
     DRAIN_NODE("DrainNode"),
     REMOVE_NODE("RemoveNode"),
     REPLACE_NODE("ReplaceNode"),
+    LIST_JOBS("ListJobs"),
+    CANCEL_JOB("CancelJob"),
+    RESTORE_ARCHIVED_TABLE("RestoreArchivedTable"),
 
     CREATE_BACKUP("CreateBackup", State.UNBUILT),
     DESCRIBE_BACKUP("DescribeBackup", State.UNBUILT),
     DELETE_BACKUP("DeleteBackup", State.UNBUILT),
     LIST_BACKUPS("ListBackups", State.UNBUILT),
     RESTORE_TABLE_FROM_BACKUP("RestoreTableFromBackup", State.UNBUILT),
-    UPDATE_CONTINUOUS_BACKUPS("UpdateContinuousBackups", State.UNBUILT),
-    RESTORE_TABLE_TO_POINT_IN_TIME("RestoreTableToPointInTime", State.UNBUILT),
+
     EXPORT_TABLE_TO_POINT_IN_TIME("ExportTableToPointInTime", State.UNBUILT),
     DESCRIBE_EXPORT("DescribeExport", State.UNBUILT),
     LIST_EXPORTS("ListExports", State.UNBUILT),
@@ -131,6 +136,9 @@ public enum Operation {
                     LIST_SCRUBS,
                     LIST_EVENTS,
                     DESCRIBE_ARCHIVE,
+                    LIST_JOBS,
+                    CANCEL_JOB,
+                    RESTORE_ARCHIVED_TABLE,
                     DRAIN_NODE,
                     REMOVE_NODE,
                     REPLACE_NODE ->

@@ -1,6 +1,7 @@
 package dev.stator.core.operations.api;
 
 import dev.stator.model.table.TableStatus;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,7 +33,8 @@ public record TableDescription(
         Optional<TableClassSummary> tableClassSummary,
         Optional<Boolean> deletionProtectionEnabled,
         Optional<OnDemandThroughput> onDemandThroughput,
-        Optional<WarmThroughputDescription> warmThroughput) {
+        Optional<WarmThroughputDescription> warmThroughput,
+        Optional<RestoreSummary> restoreSummary) {
     public TableDescription {
         attributeDefinitions = List.copyOf(attributeDefinitions);
         keySchema = List.copyOf(keySchema);
@@ -63,6 +65,7 @@ public record TableDescription(
         private Optional<Boolean> deletionProtectionEnabled = Optional.empty();
         private Optional<OnDemandThroughput> onDemandThroughput = Optional.empty();
         private Optional<WarmThroughputDescription> warmThroughput = Optional.empty();
+        private Optional<RestoreSummary> restoreSummary = Optional.empty();
 
         public Builder(String tableName, TableStatus tableStatus) {
             this.tableName = tableName;
@@ -164,6 +167,11 @@ public record TableDescription(
             return this;
         }
 
+        public Builder restoreSummary(RestoreSummary value) {
+            restoreSummary = Optional.of(value);
+            return this;
+        }
+
         public TableDescription build() {
             return new TableDescription(
                     attributeDefinitions,
@@ -186,7 +194,8 @@ public record TableDescription(
                     tableClassSummary,
                     deletionProtectionEnabled,
                     onDemandThroughput,
-                    warmThroughput);
+                    warmThroughput,
+                    restoreSummary);
         }
     }
 }

@@ -22,6 +22,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.table.TableDescriptor;
+
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -186,6 +187,7 @@ public final class ItemWrite {
     private static Optional<Item> imageAfter(Change change, PartitionResponse.Written written) {
         return switch (change) {
             case Change.Put(Item item) -> Optional.of(item);
+            case Change.Load(Item item) -> Optional.of(item);
             case Change.Update ignored -> written.after();
             case Change.Delete ignored -> Optional.empty();
         };

@@ -6,11 +6,15 @@ import dev.stator.core.operations.api.TimeToLiveStatus;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
 
 /** Tells by which attribute items of a table expire (API reference, DescribeTimeToLive). */
 public final class DescribeTimeToLiveOperation {
@@ -22,6 +26,14 @@ public final class DescribeTimeToLiveOperation {
                 context,
                 new AdminRequest.DescribeTable(context.accountId(), name),
                 table -> {
+                    if (table.isRestoring()) {
+                        throw new ApiException(
+                                new ApiError.ResourceNotFound(
+                                        Messages.RESOURCE_NOT_FOUND
+                                                + ": Table: "
+                                                + name
+                                                + " not found"));
+                    }
                     checkDescribable(table.status());
                     context.answer(described(table.settings().timeToLive()));
                 });

@@ -9,6 +9,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
+
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
@@ -58,19 +59,21 @@ final class ResourceTags {
                 request,
                 response -> {
                     switch (response) {
+                        case AdminResponse.Table(var table, var _) when table.isRestoring() ->
+                                notFound();
                         case AdminResponse.Table(var table, var _) ->
                                 then.accept(table.settings().tags());
                         case AdminResponse.Tags(var tags) -> then.accept(tags);
-                        case AdminResponse.Failed(ApiError.ResourceNotFound _) ->
-                                context.fail(
-                                        new ApiError.ResourceNotFound(
-                                                Messages.RESOURCE_NOT_FOUND
-                                                        + ": ResourceArn: "
-                                                        + arn
-                                                        + " not found"));
+                        case AdminResponse.Failed(ApiError.ResourceNotFound _) -> notFound();
                         case AdminResponse.Failed(ApiError error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }
                 });
+    }
+
+    private void notFound() {
+        context.fail(
+                new ApiError.ResourceNotFound(
+                        Messages.RESOURCE_NOT_FOUND + ": ResourceArn: " + arn + " not found"));
     }
 }

@@ -9,6 +9,7 @@ import dev.stator.core.operations.api.KeyType;
 import dev.stator.core.operations.api.LocalSecondaryIndexDescription;
 import dev.stator.core.operations.api.OnDemandThroughput;
 import dev.stator.core.operations.api.ProvisionedThroughputDescription;
+import dev.stator.core.operations.api.RestoreSummary;
 import dev.stator.core.operations.api.SseDescription;
 import dev.stator.core.operations.api.SseType;
 import dev.stator.core.operations.api.StreamSpecification;
@@ -26,6 +27,7 @@ import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.model.table.Restore;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableClass;
 import dev.stator.model.table.TableDescriptor;
@@ -33,6 +35,9 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.model.table.Throughput;
 import dev.stator.model.table.ThroughputLimits;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +45,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells of tables as the API does (API reference, TableDescription).
@@ -116,6 +120,13 @@ public record TableDescriptions(String region, long nowMillis) {
         }
         limits(settings.billing().throughput()).ifPresent(description::onDemandThroughput);
         describeStream(table, description);
+        Restore restore = settings.restore();
+        if (restore != null) {
+            description.restoreSummary(
+                    new RestoreSummary(
+                            TableReference.arn(region, table.accountId(), restore.sourceName()),
+                            restore.atMillis()));
+        }
         return description;
     }
 

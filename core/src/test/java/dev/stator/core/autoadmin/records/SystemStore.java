@@ -12,6 +12,9 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The items of the system group as all its replicas agree on them, and checks of what auto-admins
@@ -181,6 +183,7 @@ public final class SystemStore {
         if (apply) {
             switch (write.change()) {
                 case Change.Put(Item item) -> put(write.key(), before, item);
+                case Change.Load _ -> throw new AssertionError("a load of the system group");
                 case Change.Delete() -> {
                     items.remove(write.key());
                     stored = null;

@@ -1,0 +1,67 @@
+package dev.stator.core.autoadmin.jobs;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.ClientTask;
+import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.JobList;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.Job;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableId;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Cancels a job. {@link JobAdmin} then removes what the job has made. */
+final class CancelTask extends ClientTask {
+    private final long id;
+
+    CancelTask(AdminContext context, long id, Consumer<AdminResponse> reply) {
+        super(context, reply);
+        this.id = id;
+    }
+
+    @Override
+    public void start() {
+        JobList before = records().jobs();
+        Optional<Job> job = before.find(id);
+        if (job.isEmpty()) {
+            fail(
+                    new ApiError.Validation(
+                            "The cluster has no job "
+                                    + id
+                                    + ": 'stator admin jobs' lists its jobs"));
+        } else if (job.get().state() == Job.State.CANCELLED) {
+            endUnchanged(new AdminResponse.Jobs(List.of(job.get())));
+        } else if (job.get().hasEnded() || !canBeUndone(job.get())) {
+            fail(new ApiError.Validation("Job " + id + " has ended, and cannot be cancelled"));
+        } else if (beginWriting()) {
+            Job cancelled = job.get().ended(Job.State.CANCELLED, "", context().wallMillis());
+            records()
+                    .replace(
+                            before,
+                            before.with(List.of(cancelled)),
+                            commit -> written(commit, cancelled));
+        }
+    }
+
+    private boolean canBeUndone(Job job) {
+        return switch (job.subject()) {
+            // Clients may have written to a table that has opened.
+            case Job.Restoring _ ->
+                    tables().find(new TableId(id))
+                            .filter(record -> record.table().isClosed())
+                            .isPresent();
+        };
+    }
+
+    private void written(Commit commit, Job cancelled) {
+        if (commit == Commit.DONE) {
+            context().journal().note(JobEvents.of(cancelled));
+            end(new AdminResponse.Jobs(List.of(cancelled)));
+        } else {
+            notCommitted(commit);
+        }
+    }
+}

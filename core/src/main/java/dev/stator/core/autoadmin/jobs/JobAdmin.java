@@ -1,0 +1,212 @@
+package dev.stator.core.autoadmin.jobs;
+
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.JobList;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TaskQueue;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.JobWorker.Report;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.Job;
+import dev.stator.model.table.TableId;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The jobs during one tenure. It assigns the running ones to this node's worker, and stores their
+ * progress and their ends in the {@link JobList}. The next tenure resumes each job at its last
+ * checkpoint.
+ *
+ * <p>A failure is stored before anything is undone, and the last checkpoint before the job's next
+ * phase begins.
+ */
+public final class JobAdmin {
+    /** How often the progress of jobs is stored. At most so much work is repeated after a crash. */
+    static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final AdminContext context;
+    private final JobWorker worker;
+    private final Restores restores;
+    private List<JobOrder> assigned = List.of();
+    private long checkpointedNanos;
+    private boolean writing;
+
+    public JobAdmin(AdminContext context, ArchiveAdmin archive) {
+        this.context = context;
+        this.worker = context.host().jobWorker();
+        this.restores = new Restores(context, archive);
+        this.checkpointedNanos = context.nowNanos();
+    }
+
+    public void request(AdminRequest.AboutJobs request, Consumer<AdminResponse> reply) {
+        switch (request) {
+            case AdminRequest.ListJobs _ -> context.answerAsLeader(this::list, reply);
+            case AdminRequest.CancelJob(long id) ->
+                    context.submit(new CancelTask(context, id, reply), reply);
+        }
+    }
+
+    private AdminResponse list() {
+        List<Job> jobs = stored().with(changes(true)).jobs();
+        return new AdminResponse.Jobs(jobs.stream().map(this::described).toList());
+    }
+
+    private Job described(Job job) {
+        if (job.hasEnded()) {
+            return job;
+        }
+        return restores.obstacle(job)
+                .or(() ->
+                        report(job)
+                                .filter(report -> report.state() == JobWorker.State.WAITING)
+                                .map(Report::reason))
+                .map(why -> job.in(Job.State.WAITING, why))
+                .orElseGet(() -> job.in(Job.State.RUNNING, restores.activity(job)));
+    }
+
+    public void changed(TableRecord record) {
+        restores.changed(record);
+    }
+
+    public void removed(TableId table) {
+        restores.removed(table);
+    }
+
+    /** Takes the steps that are due. It is called with every tick. */
+    public void advance() {
+        if (isQuiet() && assigned.isEmpty()) {
+            return;
+        }
+        List<JobOrder> orders = new ArrayList<>();
+        for (Job job : stored().jobs()) {
+            if (job.hasEnded()) {
+                restores.undo(job);
+            } else {
+                restores.task(job)
+                        .ifPresent(
+                                task -> orders.add(new JobOrder(job.id(), task, job.progress())));
+                report(job)
+                        .filter(report ->
+                                report.state() == JobWorker.State.DONE
+                                        && report.progress().equals(job.progress()))
+                        .ifPresent(_ -> restores.loaded(job));
+            }
+        }
+        assign(orders);
+        restores.hurry();
+        if (!writing && !changes(isCheckpointDue()).isEmpty()) {
+            writing = true;
+            context.tasks().submit(new WriteTask());
+        }
+    }
+
+    private void assign(List<JobOrder> orders) {
+        if (!orders.equals(assigned)) {
+            assigned = List.copyOf(orders);
+            worker.assign(assigned);
+        }
+    }
+
+    private boolean isCheckpointDue() {
+        return context.nowNanos() - checkpointedNanos >= CHECKPOINT_NANOS;
+    }
+
+    /** Returns the jobs that differ from what is stored. */
+    private List<Job> changes(boolean withProgress) {
+        List<Job> changes = new ArrayList<>();
+        restores.wanted().stream()
+                .filter(job -> stored().find(job.id()).isEmpty())
+                .forEach(changes::add);
+        for (Job job : stored().jobs()) {
+            Job present = job.hasEnded() ? job : present(job, withProgress);
+            if (!present.equals(job)) {
+                changes.add(present);
+            }
+        }
+        return changes;
+    }
+
+    private Job present(Job job, boolean withProgress) {
+        if (restores.isDone(job)) {
+            return job.ended(Job.State.DONE, "", context.wallMillis());
+        }
+        return report(job)
+                .map(report ->
+                        switch (report.state()) {
+                            case RUNNING, WAITING -> withProgress ? job.at(report.progress()) : job;
+                            case DONE -> job.at(report.progress());
+                            case FAILED ->
+                                    job.at(report.progress())
+                                            .ended(
+                                                    Job.State.FAILED,
+                                                    report.reason(),
+                                                    context.wallMillis());
+                        })
+                .orElse(job);
+    }
+
+    /** Returns the worker's report of a job for which it still has something to do. */
+    private Optional<Report> report(Job job) {
+        return restores.task(job)
+                .flatMap(_ ->
+                        worker.reports().stream()
+                                .filter(report -> report.id() == job.id())
+                                .findFirst());
+    }
+
+    private JobList stored() {
+        return context.records().jobs();
+    }
+
+    /** Returns whether no job is unfinished. */
+    public boolean isQuiet() {
+        return restores.isEmpty() && stored().jobs().stream().allMatch(Job::hasEnded);
+    }
+
+    /** Takes all jobs from the worker, because the tenure ends. */
+    public void end() {
+        assign(List.of());
+    }
+
+    private final class WriteTask implements TaskQueue.Task {
+        @Override
+        public void start() {
+            JobList before = stored();
+            List<Job> changes = changes(true);
+            if (changes.isEmpty()) {
+                end();
+                return;
+            }
+            context.records()
+                    .replace(
+                            before,
+                            before.with(changes),
+                            commit -> {
+                                if (commit != Commit.DONE) {
+                                    context.reload(this::start);
+                                    return;
+                                }
+                                changes.stream()
+                                        .filter(job ->
+                                                job.hasEnded() || before.find(job.id()).isEmpty())
+                                        .forEach(job -> context.journal().note(JobEvents.of(job)));
+                                context.next(JobAdmin.this::advance);
+                                end();
+                            });
+        }
+
+        private void end() {
+            checkpointedNanos = context.nowNanos();
+            writing = false;
+            context.tasks().finished();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package dev.stator.core.autoadmin.jobs;
+
+import dev.stator.core.wire.Job;
+
+import java.time.Instant;
+
+/** Words the events of jobs for the journal. */
+final class JobEvents {
+    private JobEvents() {}
+
+    /** Returns the event of a job that has just begun or ended. */
+    static String of(Job job) {
+        String subject =
+                switch (job.subject()) {
+                    case Job.Restoring restoring ->
+                            "the restore of table %s to %s as %s"
+                                    .formatted(
+                                            restoring.sourceName(),
+                                            Instant.ofEpochMilli(restoring.atMillis()),
+                                            restoring.targetName());
+                };
+        String outcome =
+                switch (job.state()) {
+                    case RUNNING, WAITING -> "has begun";
+                    case DONE -> "is done: " + job.progress().items() + " items";
+                    case FAILED -> "has failed: " + job.detail();
+                    case CANCELLED -> "was cancelled";
+                };
+        return "job %d, %s, %s".formatted(job.id(), subject, outcome);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.stator.core.autoadmin.records;
+
+import dev.stator.core.wire.Job;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.PlacementKey;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The unfinished jobs and those that have ended lately, as one item of the system group holds them.
+ *
+ * @param version rises with every change; zero if there is no item
+ * @param jobs in the order of their identifiers
+ */
+public record JobList(long version, List<Job> jobs) {
+    public static final JobList NONE = new JobList(0, List.of());
+
+    /** The default quota of DynamoDB for concurrent restores. */
+    public static final int UNFINISHED_MAX = 50;
+
+    /**
+     * How many ended jobs are kept. With the unfinished ones and their checkpoints they fit an
+     * item.
+     */
+    static final int ENDED_MAX = 50;
+
+    private static final AttributeValue.S KIND = new AttributeValue.S("jobs");
+    private static final AttributeValue.S CLUSTER = new AttributeValue.S("cluster");
+    private static final String JOBS = "Jobs";
+
+    static final RecordFormat<JobList> FORMAT =
+            new RecordFormat<>(
+                    PlacementKey.of(KIND, CLUSTER),
+                    NONE,
+                    JobList::decode,
+                    JobList::encode,
+                    list -> SystemItems.hasVersion(list.version()));
+
+    public JobList {
+        jobs = List.copyOf(jobs);
+    }
+
+    public Optional<Job> find(long id) {
+        return jobs.stream().filter(job -> job.id() == id).findFirst();
+    }
+
+    /** Returns whether the job is listed and has not ended. */
+    public boolean isRunning(long id) {
+        return find(id).filter(job -> !job.hasEnded()).isPresent();
+    }
+
+    /**
+     * Returns the next version, with these jobs added or replaced. Those that ended first give way.
+     */
+    public JobList with(List<Job> changed) {
+        SortedMap<Long, Job> all = new TreeMap<>();
+        jobs.forEach(job -> all.put(job.id(), job));
+        changed.forEach(job -> all.put(job.id(), job));
+        all.values().stream()
+                .filter(Job::hasEnded)
+                .sorted(Comparator.comparingLong(Job::endedMillis).reversed())
+                .skip(ENDED_MAX)
+                .toList()
+                .forEach(job -> all.remove(job.id()));
+        return new JobList(version + 1, List.copyOf(all.values()));
+    }
+
+    private Item encode(String writeId) {
+        List<AttributeValue> encoded = new ArrayList<>();
+        for (Job job : jobs) {
+            BinaryWriter writer = new BinaryWriter();
+            Job.write(writer, job);
+            encoded.add(new AttributeValue.B(writer.toBytes()));
+        }
+        AttributesBuilder item = new AttributesBuilder();
+        item.put(SystemItems.PARTITION_KEY, KIND);
+        item.put(SystemItems.SORT_KEY, CLUSTER);
+        item.put(JOBS, new AttributeValue.L(encoded));
+        item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
+        item.put(SystemItems.WRITE_ID, new AttributeValue.S(writeId));
+        return item.toItem();
+    }
+
+    private static JobList decode(Item item) {
+        List<Job> jobs = new ArrayList<>();
+        for (AttributeValue element : SystemItems.list(item, JOBS)) {
+            if (!(element instanceof AttributeValue.B(Bytes bytes))) {
+                throw new MalformedEncodingException("not a job");
+            }
+            BinaryReader reader = new BinaryReader(bytes);
+            jobs.add(Job.read(reader));
+            reader.expectEnd();
+        }
+        return new JobList(SystemItems.number(item, SystemItems.RECORD_VERSION), jobs);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.stator.core.autoadmin.recovery;
+
+import dev.stator.model.error.ApiError;
+
+/** The errors of point-in-time recovery. Clients match on the wording of the messages. */
+final class RecoveryErrors {
+    static final ApiError NO_ARCHIVE =
+            new ApiError.ContinuousBackupsUnavailable(
+                    "The cluster has no archive: set the key 'archive' in the configuration of its nodes");
+
+    private RecoveryErrors() {}
+
+    static ApiError notFound(String tableName) {
+        return new ApiError.TableNotFound("Table not found: " + tableName);
+    }
+
+    /** Terraform retries a call that gets this error. */
+    static ApiError beingCreated(String tableName) {
+        return new ApiError.ContinuousBackupsUnavailable(
+                "Backups are being enabled for the table: " + tableName + ". Please retry later");
+    }
+
+    static ApiError notArchived(String tableName) {
+        return new ApiError.PointInTimeRecoveryUnavailable(
+                "The archive does not have table '"
+                        + tableName
+                        + "': enable its point-in-time recovery, or archive all tables by the setting 'archive'");
+    }
+
+    static ApiError noBaseYet(String tableName) {
+        return new ApiError.PointInTimeRecoveryUnavailable(
+                "The archive has no base of table '" + tableName + "' yet. Please retry later");
+    }
+}

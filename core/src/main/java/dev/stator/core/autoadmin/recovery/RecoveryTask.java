@@ -1,0 +1,67 @@
+package dev.stator.core.autoadmin.recovery;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.ClientTask;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.AdminMessage.AdminRequest.ChangeRecovery;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+
+/**
+ * Enables, changes or disables the point-in-time recovery of a table. It answers with the table.
+ */
+final class RecoveryTask extends ClientTask {
+    private final ChangeRecovery request;
+
+    RecoveryTask(AdminContext context, ChangeRecovery request, Consumer<AdminResponse> reply) {
+        super(context, reply);
+        this.request = request;
+    }
+
+    @Override
+    public void start() {
+        TableRecord before = tables().find(request.accountId(), request.tableName()).orElse(null);
+        if (before == null || before.status() == TableStatus.DELETING) {
+            fail(RecoveryErrors.notFound(request.tableName()));
+        } else if (request.periodDays() > PointInTimeRecovery.PERIOD_DAYS_MAX) {
+            fail(new ApiError.Validation("The recovery period is too long"));
+        } else if (records().level() < FeatureLevel.RESTORES) {
+            fail(FeatureLevel.NO_RESTORES_YET);
+        } else if (before.status() == TableStatus.CREATING || before.table().isRestoring()) {
+            fail(RecoveryErrors.beingCreated(request.tableName()));
+        } else {
+            change(before);
+        }
+    }
+
+    private void change(TableRecord before) {
+        TableDescriptor table = before.table();
+        TableDescriptor wanted =
+                table.withSettings(
+                        table.settings().withRecovery(wanted(table.settings().recovery())));
+        if (wanted.equals(table)) {
+            endUnchanged(context().descriptions().of(table));
+        } else if (beginWriting()) {
+            TableRecord after = before.changed(wanted);
+            tables().replace(before, after, commit -> committed(commit, after));
+        }
+    }
+
+    private @Nullable PointInTimeRecovery wanted(@Nullable PointInTimeRecovery present) {
+        if (request.periodDays() <= 0) {
+            return null;
+        }
+        long nowMillis = context().wallMillis();
+        return present == null
+                ? new PointInTimeRecovery(request.periodDays(), nowMillis)
+                : present.withPeriod(request.periodDays(), nowMillis);
+    }
+}

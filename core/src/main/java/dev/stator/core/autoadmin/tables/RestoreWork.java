@@ -1,0 +1,95 @@
+package dev.stator.core.autoadmin.tables;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.IndexMessage.TableDefined;
+import dev.stator.model.table.Restore;
+import dev.stator.model.table.TableId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Completes one phase of a restored table. It goes on only while the table's job is running, so a
+ * table whose job was cancelled never opens.
+ *
+ * <pre>
+ * LOADING   the job loads the items, and ends this phase itself
+ * INDEXING  every partition learns of the global indexes and backfills them
+ * OPENING   MemDS is told that the table is open; then the record drops the restore
+ * </pre>
+ */
+final class RestoreWork implements Work {
+    private final AdminContext context;
+    private final TableId table;
+    private final Restore restore;
+    private final List<TableId> indexes;
+    private final TableDefining defining;
+    private boolean committing;
+
+    private RestoreWork(AdminContext context, TableRecord record, Restore restore) {
+        this.context = context;
+        this.table = record.id();
+        this.restore = restore;
+        this.indexes =
+                record.table().schema().globalIndexes().stream()
+                        .map(index -> index.placement().id())
+                        .toList();
+        this.defining = new TableDefining(context, record);
+    }
+
+    /** Returns the work if a restore is filling the table. */
+    static Optional<Work> of(AdminContext context, TableRecord record) {
+        return Optional.ofNullable(record.table().settings().restore())
+                .map(restore -> new RestoreWork(context, record, restore));
+    }
+
+    @Override
+    public boolean isFor(TableRecord record) {
+        return record.isIn(restore.phase());
+    }
+
+    @Override
+    public void defined(TableDefined answer) {
+        defining.defined(answer);
+    }
+
+    @Override
+    public void advance() {
+        switch (restore.phase()) {
+            case LOADING -> {}
+            case INDEXING -> {
+                if (!indexes.isEmpty()) {
+                    defining.ask();
+                }
+                if (indexes.stream().allMatch(defining::isBackfilled)) {
+                    commit(restore.in(Restore.Phase.OPENING));
+                }
+            }
+            case OPENING -> {
+                if (context.feed().isTold(table)) {
+                    commit(null);
+                }
+            }
+        }
+    }
+
+    private void commit(@Nullable Restore next) {
+        if (!committing && isJobRunning()) {
+            committing = true;
+            context.change(
+                    table,
+                    record ->
+                            isFor(record) && isJobRunning()
+                                    ? Optional.of(record.withRestore(next))
+                                    : Optional.empty(),
+                    () -> committing = false);
+        }
+    }
+
+    private boolean isJobRunning() {
+        return context.records().jobs().isRunning(table.value());
+    }
+}

@@ -1,0 +1,89 @@
+package dev.stator.core.operations.backups;
+
+import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
+import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
+import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
+import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Describes and changes the point-in-time recovery of a table (API reference,
+ * DescribeContinuousBackups, UpdateContinuousBackups). Where it is disabled and stays so, the
+ * table's description is enough, which an auto-admin of any version gives.
+ */
+public final class ContinuousBackups {
+    private ContinuousBackups() {}
+
+    public static void describe(
+            DescribeContinuousBackupsRequest request, OperationContext context) {
+        String name = ControlPlane.tableName(context, request.tableName());
+        ask(name, new AdminRequest.DescribeRecovery(context.accountId(), name), false, context);
+    }
+
+    public static void update(UpdateContinuousBackupsRequest request, OperationContext context) {
+        String name = ControlPlane.tableName(context, request.tableName());
+        ask(
+                name,
+                new AdminRequest.ChangeRecovery(context.accountId(), name, request.periodDays()),
+                request.periodDays() > 0,
+                context);
+    }
+
+    private static void ask(
+            String name, AdminRequest request, boolean enables, OperationContext context) {
+        withTable(
+                name,
+                "Table not found: " + name,
+                context,
+                table -> {
+                    if (enables || table.settings().recovery() != null) {
+                        context.callAdmin(request, response -> answer(response, context));
+                    } else {
+                        answer(AdminResponse.Recovery.DISABLED, context);
+                    }
+                });
+    }
+
+    /**
+     * Goes on with a table of the caller. Operations about backups have their own error for a
+     * missing one.
+     */
+    static void withTable(
+            String name,
+            String notFound,
+            OperationContext context,
+            Consumer<TableDescriptor> then) {
+        ControlPlane.call(
+                context,
+                new AdminRequest.DescribeTable(context.accountId(), name),
+                then,
+                error ->
+                        context.fail(
+                                error instanceof ApiError.ResourceNotFound
+                                        ? new ApiError.TableNotFound(notFound)
+                                        : error));
+    }
+
+    private static void answer(AdminResponse response, OperationContext context) {
+        switch (response) {
+            case AdminResponse.Recovery(int days, long earliestMillis, long latestMillis) ->
+                    context.answer(
+                            new DescribeContinuousBackupsResponse(
+                                    days == 0
+                                            ? Optional.empty()
+                                            : Optional.of(
+                                                    new PointInTimeRecovery(
+                                                            days, earliestMillis, latestMillis))));
+            case AdminResponse.Failed(ApiError error) -> context.fail(error);
+            default -> ControlPlane.unexpected(context, response);
+        }
+    }
+}

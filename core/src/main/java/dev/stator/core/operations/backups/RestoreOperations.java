@@ -1,0 +1,88 @@
+package dev.stator.core.operations.backups;
+
+import dev.stator.core.operations.api.RestoreArchivedTableRequest;
+import dev.stator.core.operations.api.RestoreTableResponse;
+import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.tables.RestoredTables;
+import dev.stator.core.operations.tables.TableDescriptions;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
+
+/**
+ * Begins restores (API reference, RestoreTableToPointInTime). The router checks the overrides
+ * against the source; auto-admin checks the moment and the target's name.
+ */
+public final class RestoreOperations {
+    private RestoreOperations() {}
+
+    public static void restore(RestoreTableToPointInTimeRequest request, OperationContext context) {
+        String name = ControlPlane.tableName(context, request.source());
+        // The service does not repeat an ARN.
+        String notFound =
+                request.source().equals(name) ? "Table not found: " + name : "Table not found";
+        ContinuousBackups.withTable(
+                name,
+                notFound,
+                context,
+                source -> {
+                    if (source.settings().recovery() == null) {
+                        refuse(source, context);
+                        return;
+                    }
+                    TableDescriptor target =
+                            RestoredTables.of(
+                                    source,
+                                    request.targetTableName(),
+                                    request.overrides(),
+                                    context);
+                    begin(
+                            new AdminRequest.RestoreTable(
+                                    source.identity(), target, request.atMillis()),
+                            context);
+                });
+    }
+
+    /**
+     * Says that point-in-time recovery is disabled, and also why it cannot be enabled, if that is
+     * so.
+     */
+    private static void refuse(TableDescriptor source, OperationContext context) {
+        ApiError disabled = RestoredTables.notEnabled(source.name());
+        context.callAdmin(
+                new AdminRequest.DescribeRecovery(source.accountId(), source.name()),
+                response ->
+                        context.fail(
+                                response
+                                                instanceof
+                                                AdminResponse.Failed(
+                                                        ApiError.ContinuousBackupsUnavailable(
+                                                                String why))
+                                        ? new ApiError.PointInTimeRecoveryUnavailable(
+                                                disabled.message() + ". " + why)
+                                        : disabled));
+    }
+
+    public static void restore(RestoreArchivedTableRequest request, OperationContext context) {
+        begin(
+                new AdminRequest.RestoreArchivedTable(
+                        request.accountId().orElse(context.accountId()),
+                        request.tableName(),
+                        request.targetTableName(),
+                        request.atMillis()),
+                context);
+    }
+
+    private static void begin(AdminRequest request, OperationContext context) {
+        ControlPlane.describe(
+                context,
+                request,
+                (table, contents) ->
+                        context.answer(
+                                new RestoreTableResponse(
+                                        TableDescriptions.at(context).describe(table, contents))));
+    }
+}

@@ -1,0 +1,257 @@
+package dev.stator.core.operations.tables;
+
+import dev.stator.core.operations.api.GlobalSecondaryIndex;
+import dev.stator.core.operations.api.IndexProjection;
+import dev.stator.core.operations.api.KeySchemaElement;
+import dev.stator.core.operations.api.KeyType;
+import dev.stator.core.operations.api.LocalSecondaryIndex;
+import dev.stator.core.operations.api.OnDemandThroughput;
+import dev.stator.core.operations.api.RestoreOverrides;
+import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.Refusal;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.Encryption;
+import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.KeyAttribute;
+import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.model.table.ScalarType;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableIdentity;
+import dev.stator.model.table.TableSchema;
+import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.TableStatus;
+import dev.stator.model.table.Throughput;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Derives the table that a restore creates from the source as it is now, and from the request's
+ * overrides. It keeps keys, indexes, billing and encryption. It drops the stream, time to live,
+ * point-in-time recovery, tags, deletion protection and the table class.
+ */
+public final class RestoredTables {
+    private final TableDescriptor source;
+    private final RestoreOverrides overrides;
+    private final BillingMode mode;
+
+    private RestoredTables(TableDescriptor source, RestoreOverrides overrides) {
+        this.source = source;
+        this.overrides = overrides;
+        this.mode = overrides.billingMode().orElse(source.settings().billing().mode());
+    }
+
+    /**
+     * @throws ApiException if an override does not fit the source
+     */
+    public static TableDescriptor of(
+            TableDescriptor source,
+            String name,
+            RestoreOverrides overrides,
+            OperationContext context) {
+        overrides.sse().ifPresent(EncryptionRules::check);
+        Encryption encryption =
+                overrides
+                        .sse()
+                        .map(sse ->
+                                EncryptionRules.keyArn(sse, context)
+                                        .map(Encryption::with)
+                                        .orElse(Encryption.NONE))
+                        .orElseGet(() -> encryptionOf(source));
+        return new RestoredTables(source, overrides)
+                .table(name, encryption, context.arrivedAtMillis());
+    }
+
+    /** Returns the table of a restore without overrides. */
+    public static TableDescriptor copyOf(TableDescriptor source, String name, long nowMillis) {
+        return new RestoredTables(source, RestoreOverrides.NONE)
+                .table(name, encryptionOf(source), nowMillis);
+    }
+
+    public static ApiError notEnabled(String tableName) {
+        return new ApiError.PointInTimeRecoveryUnavailable(
+                "Point in time recovery is not enabled for table '" + tableName + "'");
+    }
+
+    private static Encryption encryptionOf(TableDescriptor source) {
+        return source.settings().storage().encryption().settled();
+    }
+
+    private TableDescriptor table(String name, Encryption encryption, long nowMillis) {
+        Long onDemandSince = mode == BillingMode.PAY_PER_REQUEST ? nowMillis : null;
+        TableSettings settings =
+                TableSettings.of(new TableSettings.Billing(mode, throughput(), onDemandSince))
+                        .withStorage(new TableSettings.Storage(null, null, encryption));
+        return new TableDescriptor(
+                new TableIdentity(source.accountId(), name, TableId.NONE, nowMillis),
+                TableStatus.CREATING,
+                schema(),
+                settings,
+                List.of());
+    }
+
+    private Throughput throughput() {
+        ThroughputSettings asked = overrides.throughput();
+        if (asked.provisioned().isPresent() && mode != BillingMode.PROVISIONED) {
+            throw Refusal.invalid(
+                    "Cannot override ProvisionedThroughput unless BillingMode is PROVISIONED");
+        }
+        if (asked.provisioned().isEmpty()
+                && overrides.billingMode().equals(Optional.of(BillingMode.PROVISIONED))) {
+            throw Refusal.invalid(
+                    "Must override ProvisionedThroughput if BillingMode is overridden to PROVISIONED");
+        }
+        return ThroughputRules.ofNewTable(
+                mode, filled(asked, source.settings().billing().throughput()));
+    }
+
+    /**
+     * Adds the source's settings where the request has none and the billing mode has a place for
+     * them.
+     */
+    private ThroughputSettings filled(ThroughputSettings asked, Throughput kept) {
+        Optional<ProvisionedThroughput> units =
+                Optional.of(kept.provisioned())
+                        .filter(present ->
+                                mode == BillingMode.PROVISIONED
+                                        && !present.equals(ProvisionedThroughput.NONE));
+        Optional<OnDemandThroughput> limits =
+                Optional.of(kept.limits())
+                        .filter(_ -> mode == BillingMode.PAY_PER_REQUEST)
+                        .map(present ->
+                                new OnDemandThroughput(
+                                        limit(present.readUnits()), limit(present.writeUnits())));
+        return new ThroughputSettings(
+                asked.provisioned().or(() -> units),
+                asked.onDemand().or(() -> limits),
+                asked.warm());
+    }
+
+    private static OptionalLong limit(@Nullable Long units) {
+        return units == null || units < 1 ? OptionalLong.empty() : OptionalLong.of(units);
+    }
+
+    private TableSchema schema() {
+        List<SecondaryIndex.Local> local =
+                overrides
+                        .localIndexes()
+                        .map(asked -> asked.stream().map(this::local).toList())
+                        .orElse(source.schema().localIndexes());
+        List<SecondaryIndex.Global> global =
+                overrides
+                        .globalIndexes()
+                        .map(asked -> asked.stream().map(this::global).toList())
+                        .orElseGet(() ->
+                                globalOfSource().stream()
+                                        .map(index ->
+                                                global(
+                                                        index,
+                                                        index.name(),
+                                                        ThroughputSettings.NONE))
+                                        .toList());
+        checkCount("LocalSecondaryIndexes", local.size(), IndexRules.MAX_LOCAL_INDEXES);
+        checkCount("GlobalSecondaryIndexes", global.size(), IndexRules.MAX_GLOBAL_INDEXES);
+        Set<String> names = new HashSet<>();
+        Set<String> keys = new HashSet<>(source.key().names());
+        for (SecondaryIndex index : Stream.concat(local.stream(), global.stream()).toList()) {
+            if (!names.add(index.name())) {
+                throw Refusal.invalid("Duplicate index name: " + index.name());
+            }
+            index.keySchema().attributes().forEach(attribute -> keys.add(attribute.name()));
+        }
+        SequencedMap<String, ScalarType> definitions =
+                new LinkedHashMap<>(source.schema().attributeDefinitions());
+        definitions.keySet().retainAll(keys);
+        return new TableSchema(source.key(), definitions, local, global);
+    }
+
+    private static void checkCount(String member, int count, int max) {
+        if (count > max) {
+            throw Refusal.invalid("Number of " + member + " exceeds per-table limit of " + max);
+        }
+    }
+
+    private List<SecondaryIndex.Global> globalOfSource() {
+        return source.schema().globalIndexes().stream()
+                .filter(index -> index.state().status() != IndexStatus.DELETING)
+                .toList();
+    }
+
+    private SecondaryIndex.Local local(LocalSecondaryIndex asked) {
+        SecondaryIndex.Local match =
+                match(
+                        source.schema().localIndexes(),
+                        asked.indexName(),
+                        asked.keySchema(),
+                        asked.projection());
+        return new SecondaryIndex.Local(asked.indexName(), match.keySchema(), match.projection());
+    }
+
+    private SecondaryIndex.Global global(GlobalSecondaryIndex asked) {
+        return global(
+                match(globalOfSource(), asked.indexName(), asked.keySchema(), asked.projection()),
+                asked.indexName(),
+                asked.throughput());
+    }
+
+    private SecondaryIndex.Global global(
+            SecondaryIndex.Global match, String name, ThroughputSettings asked) {
+        return new SecondaryIndex.Global(
+                name,
+                match.keySchema(),
+                match.projection(),
+                SecondaryIndex.State.ACTIVE,
+                ThroughputRules.ofNewIndex(mode, name, filled(asked, match.throughput())));
+    }
+
+    /**
+     * Returns the source's index with these keys and this projection; among several, that of the
+     * same name.
+     */
+    private static <I extends SecondaryIndex> I match(
+            List<I> indexes, String name, List<KeySchemaElement> keys, IndexProjection projection) {
+        List<I> matches =
+                indexes.stream()
+                        .filter(index -> hasKeys(index, keys) && projects(index, projection))
+                        .toList();
+        if (matches.isEmpty()) {
+            throw Refusal.invalid(
+                    "Index "
+                            + name
+                            + " does not match a secondary index that existed in the source table and cannot be created during the restore operation");
+        }
+        return matches.stream()
+                .filter(index -> index.name().equals(name))
+                .findFirst()
+                .orElse(matches.getFirst());
+    }
+
+    private static boolean hasKeys(SecondaryIndex index, List<KeySchemaElement> keys) {
+        return names(index.keySchema().partitionKey())
+                        .equals(KeySchemaRules.namesOf(keys, KeyType.HASH))
+                && names(index.keySchema().sortKey())
+                        .equals(KeySchemaRules.namesOf(keys, KeyType.RANGE));
+    }
+
+    private static List<String> names(List<KeyAttribute> attributes) {
+        return attributes.stream().map(KeyAttribute::name).toList();
+    }
+
+    private static boolean projects(SecondaryIndex index, IndexProjection asked) {
+        return asked.projectionType().equals(Optional.of(index.projection().type()))
+                && Set.copyOf(asked.nonKeyAttributes().orElse(List.of()))
+                        .equals(Set.copyOf(index.projection().nonKeyAttributes()));
+    }
+}

@@ -1,0 +1,184 @@
+package dev.stator.server.json;
+
+import dev.stator.core.operations.api.GlobalSecondaryIndex;
+import dev.stator.core.operations.api.LocalSecondaryIndex;
+import dev.stator.core.operations.api.OnDemandThroughput;
+import dev.stator.core.operations.api.RestoreArchivedTableRequest;
+import dev.stator.core.operations.api.RestoreOverrides;
+import dev.stator.core.operations.api.RestoreTableResponse;
+import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
+import dev.stator.core.operations.api.SseSpecification;
+import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.context.Refusal;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.ProvisionedThroughput;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.core.JsonGenerator;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** RestoreTableToPointInTime, and RestoreArchivedTable of operators. */
+final class RestoreCodec {
+
+    private static final StringMember TARGET = new StringMember("targetTableName", 3, 255, true);
+
+    private RestoreCodec() {}
+
+    static RestoreTableToPointInTimeRequest read(RequestReader in) {
+        Parts parts = new Parts();
+        in.beginRequest();
+        String member;
+        while ((member = in.nextMember()) != null) {
+            parts.read(member, in);
+        }
+        in.endRequest();
+        return parts.toRequest();
+    }
+
+    static RestoreArchivedTableRequest readArchived(RequestReader in) {
+        String accountId = null;
+        String tableName = null;
+        String target = null;
+        Long atMillis = null;
+        in.beginRequest();
+        String member;
+        while ((member = in.nextMember()) != null) {
+            switch (member) {
+                case "AccountId" -> accountId = in.string();
+                case "TableName" -> tableName = in.string();
+                case "TargetTableName" -> target = in.string();
+                case "RestoreDateTime" -> atMillis = in.timeMillis();
+                default -> in.skip();
+            }
+        }
+        in.endRequest();
+        String name = TableNames.required(tableName);
+        Violations violations = new Violations();
+        MemberConstraints.NAME_OF_TABLE.check(name, violations);
+        checkTarget(target, violations);
+        if (atMillis == null) {
+            violations.addNull("restoreDateTime");
+        }
+        violations.throwIfAny();
+        return new RestoreArchivedTableRequest(
+                Optional.ofNullable(accountId),
+                name,
+                Objects.requireNonNull(target),
+                Objects.requireNonNull(atMillis));
+    }
+
+    private static void checkTarget(@Nullable String target, Violations violations) {
+        if (target == null) {
+            violations.addNull(TARGET.name());
+        } else {
+            UnbuiltCodec.checkLength("TableName", target);
+            TARGET.check(target, violations);
+        }
+    }
+
+    static void write(RestoreTableResponse response, JsonGenerator out) {
+        TableDescriptionWriter.write("TableDescription", response.tableDescription(), out);
+    }
+
+    /** The members that were read. */
+    private static final class Parts {
+        private @Nullable String sourceName;
+        private @Nullable String sourceArn;
+        private @Nullable String target;
+        private @Nullable Long atMillis;
+        private boolean usesLatest;
+        private Optional<BillingMode> mode = Optional.empty();
+        private @Nullable ProvisionedThroughput provisioned;
+        private @Nullable OnDemandThroughput onDemand;
+        private @Nullable List<LocalSecondaryIndex> localIndexes;
+        private @Nullable List<GlobalSecondaryIndex> globalIndexes;
+        private @Nullable SseSpecification sse;
+        private boolean hasVectorIndexes;
+        private final Violations ofOverrides = new Violations();
+
+        void read(String member, RequestReader in) {
+            switch (member) {
+                case "SourceTableName" -> sourceName = in.string();
+                case "SourceTableArn" -> sourceArn = in.string();
+                case "TargetTableName" -> target = in.string();
+                case "RestoreDateTime" -> atMillis = in.timeMillis();
+                case "UseLatestRestorableTime" -> usesLatest = in.bool();
+                case "BillingModeOverride" ->
+                        mode =
+                                MemberConstraints.BILLING_MODE_OVERRIDE.check(
+                                        in.string(), ofOverrides);
+                case "ProvisionedThroughputOverride" ->
+                        provisioned =
+                                ThroughputReader.provisioned(
+                                        in, "provisionedThroughputOverride", ofOverrides);
+                case "OnDemandThroughputOverride" -> onDemand = ThroughputReader.onDemand(in);
+                case "LocalSecondaryIndexOverride" ->
+                        localIndexes =
+                                IndexReader.local(in, "localSecondaryIndexOverride", ofOverrides);
+                case "GlobalSecondaryIndexOverride" ->
+                        globalIndexes =
+                                IndexReader.global(in, "globalSecondaryIndexOverride", ofOverrides);
+                case "SSESpecificationOverride" ->
+                        sse = TableOptionsReader.sse(in, "sSESpecificationOverride", ofOverrides);
+                case "VectorIndexOverride" -> {
+                    in.beginList();
+                    while (in.nextElement()) {
+                        hasVectorIndexes = true;
+                        in.skip();
+                    }
+                }
+                default -> in.skip();
+            }
+        }
+
+        RestoreTableToPointInTimeRequest toRequest() {
+            String source = sourceName == null ? sourceArn : sourceName;
+            Violations violations = new Violations();
+            if (source != null) {
+                TableNames.checkOfTable(source, violations);
+            }
+            checkTarget(target, violations);
+            violations.addAll(ofOverrides);
+            violations.throwIfAny();
+            if (source == null || (sourceName != null && sourceArn != null)) {
+                throw ApiException.validation(
+                        "Invalid Request: Must provide exactly one of: sourceTableArn, sourceTableName");
+            }
+            checkTime();
+            if (hasVectorIndexes) {
+                throw Refusal.unsupported("VectorIndexOverride");
+            }
+            ThroughputSettings throughput =
+                    new ThroughputSettings(
+                            Optional.ofNullable(provisioned),
+                            Optional.ofNullable(onDemand),
+                            Optional.empty());
+            return new RestoreTableToPointInTimeRequest(
+                    source,
+                    Objects.requireNonNull(target),
+                    Optional.ofNullable(atMillis),
+                    new RestoreOverrides(
+                            mode,
+                            throughput,
+                            Optional.ofNullable(localIndexes),
+                            Optional.ofNullable(globalIndexes),
+                            Optional.ofNullable(sse)));
+        }
+
+        private void checkTime() {
+            if (usesLatest && atMillis != null) {
+                throw ApiException.validation(
+                        "Invalid Request: Both RestoreDateTime and UseLatestRestorableTime cannot be set for point-in-time restore request. Please specify only one of them.");
+            }
+            if (!usesLatest && atMillis == null) {
+                throw ApiException.validation(
+                        "Invalid Request: Either one of RestoreDateTime or UseLatestRestorableTime must be specified, but not both");
+            }
+        }
+    }
+}

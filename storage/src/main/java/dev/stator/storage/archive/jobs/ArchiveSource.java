@@ -1,0 +1,62 @@
+package dev.stator.storage.archive.jobs;
+
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
+import dev.stator.storage.archive.read.ArchiveReader;
+import dev.stator.storage.archive.read.ArchivedItem;
+import dev.stator.storage.archive.read.ArchivedItems;
+import dev.stator.storage.archive.read.NotRestorableException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.LongFunction;
+
+/** Reads the items of jobs from the archive. It keeps nothing between two cursors. */
+public final class ArchiveSource implements ItemSource {
+    private final LongFunction<Epoch> epochs;
+    private final long memoryBytes;
+
+    private interface Read<T extends @Nullable Object> {
+        T run() throws IOException;
+    }
+
+    /**
+     * @param epochs returns the cluster's epoch of a number
+     * @param memoryBytes what a cursor may hold
+     */
+    public ArchiveSource(LongFunction<Epoch> epochs, long memoryBytes) {
+        this.epochs = epochs;
+        this.memoryBytes = memoryBytes;
+    }
+
+    @Override
+    public Cursor open(JobOrder.Load load, Optional<PlacementKey> after) throws IOException {
+        KeyRange rest = after.map(key -> new KeyRange(key.next(), null)).orElse(KeyRange.ALL);
+        ArchiveReader reader = new ArchiveReader(epochs.apply(load.epoch()), memoryBytes);
+        ArchivedItems items = read(() -> reader.at(load.source(), rest, load.atMicros()));
+        return () -> {
+            ArchivedItem next = ArchiveSource.<@Nullable ArchivedItem>read(items::next);
+            return next == null
+                    ? null
+                    : new Entry(next.key(), StoredItem.parse(next.item().unsafeArray()));
+        };
+    }
+
+    /** Tells the failures that last from those that may pass. */
+    private static <T extends @Nullable Object> T read(Read<T> read) throws IOException {
+        try {
+            return read.run();
+        } catch (NotRestorableException e) {
+            throw e.isPending() ? e : new ItemsLostException(e);
+        } catch (MissingObjectException | DamagedObjectException e) {
+            throw new ItemsLostException(e);
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package dev.stator.storage.archive.jobs;
+
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.LoadPort;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The worker of jobs. It has one cursor and one {@link Loader} at a time, so its memory does not
+ * depend on the number or the size of jobs. The jobs take turns, and a small restore does not wait
+ * for the end of a large one.
+ *
+ * <p>Auto-admin calls {@link #assign} and {@link #reports}. Another thread calls {@link #step},
+ * which may block.
+ */
+public final class ArchiveWorker implements JobWorker {
+    /** How long a job runs while another one is ready. */
+    static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** An assigned job. But for its report, only the stepping thread uses it. */
+    private static final class Assigned {
+        final JobOrder order;
+        volatile Report report;
+        long retryNanos;
+        long dueNanos;
+
+        Assigned(JobOrder order, long nowNanos) {
+            this.order = order;
+            this.report = new Report(order.id(), State.RUNNING, order.from(), "");
+            this.dueNanos = nowNanos;
+        }
+
+        boolean hasEnded() {
+            return report.state() == State.DONE || report.state() == State.FAILED;
+        }
+
+        void tell(State state, JobProgress progress, String reason) {
+            report = new Report(order.id(), state, progress, reason);
+        }
+    }
+
+    private record Turn(Assigned job, Loader loader, long beganNanos) {}
+
+    private final ItemSource source;
+    private final Loader.Surroundings surroundings;
+    private volatile List<Assigned> jobs = List.of();
+    private @Nullable Turn turn;
+
+    /**
+     * @param clock monotonic nanoseconds; any thread may read it
+     * @param wake makes the next step due; any thread may call it
+     */
+    public ArchiveWorker(ItemSource source, LoadPort port, LongSupplier clock, Runnable wake) {
+        this.source = source;
+        this.surroundings = new Loader.Surroundings(port, clock, wake);
+    }
+
+    @Override
+    public void assign(List<JobOrder> orders) {
+        jobs = orders.stream().map(this::assigned).toList();
+        surroundings.wake().run();
+    }
+
+    private Assigned assigned(JobOrder order) {
+        return jobs.stream()
+                .filter(job ->
+                        job.order.id() == order.id() && job.order.task().equals(order.task()))
+                .findFirst()
+                .orElseGet(() -> new Assigned(order, nowNanos()));
+    }
+
+    @Override
+    public List<Report> reports() {
+        return jobs.stream().map(job -> job.report).toList();
+    }
+
+    private long nowNanos() {
+        return surroundings.clock().getAsLong();
+    }
+
+    /** Does a bounded piece of work, and returns the milliseconds until the next step is due. */
+    public long step() {
+        if (turn != null && !jobs.contains(turn.job())) {
+            turn = null;
+        }
+        Assigned job = turn != null ? turn.job() : next().orElse(null);
+        long waitNanos = job == null ? IDLE_NANOS : turn != null ? 0 : job.dueNanos - nowNanos();
+        if (job != null && waitNanos <= 0) {
+            waitNanos = attempt(job);
+        }
+        return Math.ceilDiv(waitNanos, TimeUnit.MILLISECONDS.toNanos(1));
+    }
+
+    /** Returns the job that has been due the longest, or will be first. */
+    private Optional<Assigned> next() {
+        long nowNanos = nowNanos();
+        return jobs.stream()
+                .filter(job -> !job.hasEnded())
+                .min(Comparator.comparingLong(job -> job.dueNanos - nowNanos));
+    }
+
+    private long attempt(Assigned job) {
+        try {
+            if (turn == null) {
+                turn = new Turn(job, loaderOf(job), nowNanos());
+            }
+            return advance(turn);
+        } catch (ItemSource.ItemsLostException e) {
+            job.tell(State.FAILED, job.report.progress(), String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            // The job would move to the next node, and stop that one too.
+            job.tell(State.FAILED, job.report.progress(), e.toString());
+        } catch (IOException e) {
+            job.tell(
+                    State.WAITING,
+                    job.report.progress(),
+                    Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            job.retryNanos = Math.clamp(job.retryNanos * 3 / 2, RETRY_NANOS_MIN, RETRY_NANOS_MAX);
+            job.dueNanos = nowNanos() + job.retryNanos;
+        }
+        turn = null;
+        return 0;
+    }
+
+    private Loader loaderOf(Assigned job) throws IOException {
+        JobProgress from = job.report.progress();
+        return switch (job.order.task()) {
+            case JobOrder.Load load ->
+                    new Loader(surroundings, load.target(), source.open(load, from.after()), from);
+        };
+    }
+
+    private long advance(Turn present) throws IOException {
+        Assigned job = present.job();
+        Loader loader = present.loader();
+        boolean isOver = nowNanos() - present.beganNanos() >= TURN_NANOS && isAnotherDue(job);
+        long waitNanos = loader.step(!isOver);
+        if (!loader.progress().equals(job.report.progress())) {
+            job.retryNanos = 0;
+        }
+        switch (loader.lastOutcome()) {
+            case LoadPort.Rejected(String reason) ->
+                    job.tell(State.FAILED, loader.progress(), reason);
+            case LoadPort.Deferred(String reason) ->
+                    job.tell(State.WAITING, loader.progress(), reason);
+            case LoadPort.Loaded _ ->
+                    job.tell(loader.isDone() ? State.DONE : State.RUNNING, loader.progress(), "");
+        }
+        if (job.hasEnded()
+                || (isOver && (loader.isDrained() || job.report.state() == State.WAITING))) {
+            job.dueNanos = nowNanos();
+            turn = null;
+            return 0;
+        }
+        return waitNanos;
+    }
+
+    private boolean isAnotherDue(Assigned running) {
+        return jobs.stream()
+                .anyMatch(job ->
+                        !job.equals(running) && !job.hasEnded() && job.dueNanos - nowNanos() <= 0);
+    }
+}
