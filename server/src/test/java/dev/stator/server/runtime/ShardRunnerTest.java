@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.IncomingFile;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
@@ -151,6 +152,12 @@ class ShardRunnerTest {
         }
 
         @Override
+        public Optional<NodeScrub> scrub() {
+            return Optional.of(
+                    new NodeScrub(ScrubLimits.DEFAULT, new Evidence(new SimulatedDisk().open(), 0), NodeId::toString));
+        }
+
+        @Override
         public void systemLeadership(boolean leads, long ballotRound) {}
 
         @Override
@@ -208,6 +215,19 @@ class ShardRunnerTest {
         CountDownLatch settled = new CountDownLatch(1);
         runner.resignAll(settled::countDown);
         assertThat(settled.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void aBadSectorThatOnlyTheScrubReadsIsDamageAndStopsNoNode() throws Exception {
+        node.read = BadSector.under(store);
+        CompletableFuture<String> damaged = new CompletableFuture<>();
+        var scan = new ShardPort.StoreScan(ALL, true, (_, _) -> true);
+        runner.scrub()
+                .orElseThrow()
+                .viewAfterBatches(
+                        view -> view.scan(scan, () -> damaged.complete("sound"), damaged::complete));
+        node.storeLoop.start();
+        assertThat(damaged.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).contains(BadSector.ERROR);
     }
 
     /** Otherwise half of a snapshot would be taken for all of it after a crash. */

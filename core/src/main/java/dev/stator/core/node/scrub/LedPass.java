@@ -51,7 +51,7 @@ final class LedPass {
         this.shard = shard;
         this.replica = replica;
         this.ballot = replica.group().leaderBallot();
-        this.progress = new Progress(shard, port, replica.id(), state);
+        this.progress = new Progress(shard, finding -> port.found(replica.id(), finding), state);
         this.rangeBytes = port.limits().rangeBytes();
         this.archive = new ArchiveComparison(witness, progress);
         this.replicas = new ReplicaComparison(shard, replica, progress, archive);

@@ -1,20 +1,18 @@
 package dev.stator.core.node.scrub;
 
 import dev.stator.core.node.context.ShardContext;
-import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubState;
 import dev.stator.model.Bytes;
-import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The state of a pass at its leader, which is ahead of the log by at most one step. */
 final class Progress {
     private final ShardContext shard;
-    private final ScrubPort port;
-    private final GroupId group;
+    private final Consumer<ScrubFinding> found;
     private ScrubState state;
 
     /** The cursor with its whole key. */
@@ -27,12 +25,12 @@ final class Progress {
     private long unpacedBytes;
 
     /**
+     * @param found is told the first finding of its kind and replica
      * @param state must have a running pass
      */
-    Progress(ShardContext shard, ScrubPort port, GroupId group, ScrubState state) {
+    Progress(ShardContext shard, Consumer<ScrubFinding> found, ScrubState state) {
         this.shard = shard;
-        this.port = port;
-        this.group = group;
+        this.found = found;
         this.state = state;
         this.cursor = state.running().orElseThrow().cursor();
         this.resumesNanos = shard.nowNanos();
@@ -105,7 +103,7 @@ final class Progress {
         boolean isNews = !state.has(finding);
         state = state.with(finding);
         if (isNews && state.has(finding)) {
-            port.found(group, finding);
+            found.accept(finding);
         }
     }
 }
