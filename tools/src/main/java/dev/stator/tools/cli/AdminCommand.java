@@ -268,7 +268,7 @@ final class AdminCommand {
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            ScrubTable first = list(client, Map.of(), false);
+            ScrubTable first = list(client, Optional.empty());
             if (!now.<Boolean>getValue()) {
                 out.println(asJson ? first.asJson(List.of()) : first.forPeople());
                 return ToolsCommand.OK;
@@ -290,7 +290,7 @@ final class AdminCommand {
             while (true) {
                 boolean isStalled = System.nanoTime() - movedNanos >= STALLED_NANOS;
                 try {
-                    if (wanted.take(list(client, wanted.awaited(), wanted.asksForFiles()))) {
+                    if (wanted.take(list(client, Optional.of(wanted)))) {
                         movedNanos = System.nanoTime();
                         isStalled = false;
                     }
@@ -306,9 +306,16 @@ final class AdminCommand {
             }
         }
 
-        private ScrubTable list(AdminClient client, Map<String, Long> wanted, boolean checksFiles)
+        private ScrubTable list(AdminClient client, Optional<WantedScrub> wanted)
                 throws IOException, InterruptedException {
-            ScrubTable all = client.scrubs(wanted, checksFiles);
+            ScrubTable all = client.scrubs(
+                            wanted.<Map<String, Long>>map(WantedScrub::awaited).orElse(Map.of()),
+                            wanted.filter(WantedScrub::asksForFiles).isPresent());
+            if (all.isOn()) {
+                boolean checks = wanted.filter(WantedScrub::asksForObjects).isPresent();
+                all.addArchive(
+                        client.ask("DescribeArchive", "{\"CheckObjects\":%s}".formatted(checks)));
+            }
             String name = table.getValue();
             if (name != null && !all.keepOnly(name)) {
                 throw new AdminClient.RefusedCallException("there is no table '" + name + "'");

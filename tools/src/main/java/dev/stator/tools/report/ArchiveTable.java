@@ -114,7 +114,7 @@ public final class ArchiveTable {
         return String.join("; ", parts);
     }
 
-    private static String finding(Json finding) {
+    static String finding(Json finding) {
         String group = text(finding, "Group");
         return "%s %s%s%s: %s"
                 .formatted(

@@ -4,6 +4,8 @@ import dev.stator.tools.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** All pages of one listing by ListScrubs. */
 public final class ScrubTable {
@@ -11,6 +13,7 @@ public final class ScrubTable {
 
     private final List<ScrubbedGroup> groups = new ArrayList<>();
     private List<Json> nodes = List.of();
+    private Optional<ScrubbedArchive> archive = Optional.empty();
     private boolean isOn;
 
     /** Adds a page, and returns the group behind which the next one begins. */
@@ -24,6 +27,11 @@ public final class ScrubTable {
         return Optional.of(page.member("LastGroup").text()).filter(last -> !last.isEmpty());
     }
 
+    /** Adds the answer of DescribeArchive. */
+    public void addArchive(String answer) {
+        archive = ScrubbedArchive.of(answer);
+    }
+
     /**
      * Drops the nodes' files and all groups but those of a table and its indexes. Returns whether
      * any are left.
@@ -31,6 +39,8 @@ public final class ScrubTable {
     public boolean keepOnly(String table) {
         groups.removeIf(group -> !group.table().equals(table));
         nodes = List.of();
+        Set<String> kept = groups.stream().map(ScrubbedGroup::id).collect(Collectors.toSet());
+        archive = archive.map(all -> all.about(kept));
         return !groups.isEmpty();
     }
 
@@ -47,6 +57,10 @@ public final class ScrubTable {
         return nodes;
     }
 
+    Optional<ScrubbedArchive> archive() {
+        return archive;
+    }
+
     public String forPeople() {
         List<String> lines = new ArrayList<>();
         lines.add(ROW.formatted("group", "table", "verified", "against"));
@@ -56,6 +70,7 @@ public final class ScrubTable {
         }
         nodes.forEach(node ->
                 lines.add("files of %s: %s".formatted(node.member("Node").text(), files(node))));
+        archive.ifPresent(told -> lines.addAll(told.forPeople()));
         if (!isOn) {
             lines.add("the scrub begins at feature level 9");
         }
@@ -86,6 +101,7 @@ public final class ScrubTable {
                 new Json.Member(
                         "Groups", new Json.Arr(groups.stream().map(ScrubbedGroup::json).toList())));
         members.add(new Json.Member("Nodes", new Json.Arr(nodes)));
+        archive.ifPresent(told -> members.add(new Json.Member("Archive", told.asJson())));
         StringBuilder text = new StringBuilder();
         new Json.Obj(members).write(text);
         return text.toString();

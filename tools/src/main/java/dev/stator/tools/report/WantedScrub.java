@@ -21,6 +21,7 @@ public final class WantedScrub {
     /** The nodes that have answered a request to check their files. */
     private final Set<String> checking = new HashSet<>();
 
+    private final WantedCheck objects = new WantedCheck();
     private ScrubTable last = new ScrubTable();
     private boolean asksForFiles;
 
@@ -51,6 +52,11 @@ public final class WantedScrub {
         return asksForFiles;
     }
 
+    /** Returns whether the archivist is to be asked for a check of its objects. */
+    public boolean asksForObjects() {
+        return objects.asks();
+    }
+
     /**
      * Takes the listing that has answered the present wishes, and returns whether anything has
      * moved.
@@ -75,7 +81,8 @@ public final class WantedScrub {
                                 !checking.contains(node.member("Node").text())
                                         || (!isChecking(node)
                                                 && node.member("Checked").text().isEmpty()));
-        return !progress().equals(progressBefore)
+        return objects.take(listing.archive())
+                || !progress().equals(progressBefore)
                 || answering.stream().anyMatch(WantedScrub::isChecking);
     }
 
@@ -96,6 +103,7 @@ public final class WantedScrub {
 
     public boolean isDone() {
         return !asksForFiles
+                && objects.isDone()
                 && last.groups().stream().allMatch(this::hasEnded)
                 && last.nodes().stream().noneMatch(WantedScrub::isChecking);
     }
@@ -122,10 +130,10 @@ public final class WantedScrub {
     }
 
     public Outcome outcome() {
-        if (withFindings() + damagedFiles() > 0) {
+        if (withFindings() + damagedFiles() + objects.findings() > 0) {
             return Outcome.FINDINGS;
         }
-        return notVerified() == 0 && isDone() ? Outcome.EQUAL : Outcome.NOT_VERIFIED;
+        return notVerified() == 0 && isDone() && objects.isVerified() ? Outcome.EQUAL : Outcome.NOT_VERIFIED;
     }
 
     public String forPeople() {
@@ -133,13 +141,14 @@ public final class WantedScrub {
         String verdict =
                 switch (outcome()) {
                     case EQUAL -> "equal: all copies of " + all;
-                    case NOT_VERIFIED -> "not verified: %d of %s".formatted(notVerified(), all);
+                    case NOT_VERIFIED -> "not verified: %d of %s%s".formatted(notVerified(), all, objects.isVerified() ? "" : ", and the archive's objects");
                     case FINDINGS ->
-                            "findings: in %d of %s, %s; %d not verified"
+                            "findings: in %d of %s, %s%s; %d not verified"
                                     .formatted(
                                             withFindings(),
                                             all,
                                             Problem.counted(damagedFiles(), "damaged file"),
+ objects.findings() == 0 ? "" : ", %d in the archive".formatted(objects.findings()),
                                             notVerified());
                 };
         return last.forPeople() + System.lineSeparator() + verdict;

@@ -1,0 +1,55 @@
+package dev.stator.tools.report;
+
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the check of the archive's objects that an operator has asked for. */
+final class WantedCheck {
+    /** The check is not waited for once this many answers in a row say that the archivist fails. */
+    static final int FAILURES_MAX = 50;
+
+    private boolean asks = true;
+    private Optional<ScrubbedArchive> last = Optional.empty();
+
+    /** When the check was first asked for. */
+    private @Nullable Instant since;
+
+    private int failures;
+
+    /** Returns whether the next request is to ask for the check. */
+    boolean asks() {
+        return asks;
+    }
+
+    /** Takes the answer to that request, and returns whether the check moves. */
+    boolean take(Optional<ScrubbedArchive> answer) {
+        last = answer;
+        if (answer.isEmpty()) {
+            asks = false;
+            return false;
+        }
+        ScrubbedArchive archive = answer.get();
+        if (since == null) {
+            since = archive.now();
+        }
+        failures = archive.works() ? 0 : failures + 1;
+        // A new archivist knows nothing of the request.
+        asks = !archive.isChecking() && !isVerified();
+        return archive.isChecking() && archive.works();
+    }
+
+    boolean isVerified() {
+        return last.map(archive ->
+                        since != null && !archive.isChecking() && archive.wasCheckedSince(since))
+                .orElse(!asks);
+    }
+
+    boolean isDone() {
+        return isVerified() || failures >= FAILURES_MAX;
+    }
+
+    long findings() {
+        return last.map(archive -> since == null ? 0 : archive.findingsSince(since)).orElse(0L);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.stator.tools.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.tools.report.WantedScrub.Outcome;
+import org.junit.jupiter.api.Test;
+
+/** The verdict of {@code scrub --now} on the archive, where the partitions are all equal. */
+class WantedScrubTest {
+    private static final String EARLIER = "\"2027-01-01T00:00:00Z\"";
+    private static final String NOW = "\"2027-01-01T01:00:00Z\"";
+    private static final String CHECKED = "\"Checked\":" + NOW;
+
+    private final WantedScrub wanted = new WantedScrub(false);
+    private int pass;
+
+    private void take(String archive) {
+        ScrubTable listing = new ScrubTable();
+        listing.add(
+                """
+                {"On":true,"Groups":[{"Group":"3","Table":"t","Answers":true,
+                 "LastPass":{"Number":%d,"Complete":true,"Copies":["a"],"Archive":"COMPARED"}}]}"""
+                        .formatted(++pass));
+        listing.addArchive("{\"State\":\"OPEN\",\"Now\":%s,%s}".formatted(NOW, archive));
+        listing.keepOnly("t");
+        wanted.take(listing);
+    }
+
+    private static String finding(String kind, String found, boolean isOpen, int group) {
+        return CHECKED
+                + ",\"Findings\":[{\"Kind\":\"%s\",\"Found\":%s,\"Open\":%s,\"Group\":\"%d\"}]"
+                        .formatted(kind, found, isOpen, group);
+    }
+
+    @Test
+    void theCheckIsAskedForAgainUntilOneHasBegunAfterTheRequest() {
+        assertThat(wanted.asksForObjects()).isTrue();
+        take("\"Checking\":true");
+        assertThat(wanted.asksForObjects()).isFalse();
+        take("\"Checked\":" + EARLIER);
+        assertThat(wanted.isDone()).isFalse();
+        assertThat(wanted.asksForObjects()).isTrue();
+        take(CHECKED);
+        assertThat(wanted.isDone()).isTrue();
+        assertThat(wanted.forPeople()).contains("a, archive", "archive: checked", "equal:");
+    }
+
+    @Test
+    void anArchiveThatIsAwayIsNotVerified() {
+        for (int i = 0; i < WantedCheck.FAILURES_MAX; i++) {
+            assertThat(wanted.isDone()).isFalse();
+            take("\"Checking\":true,\"Error\":\"refused\"");
+        }
+        assertThat(wanted.isDone()).isTrue();
+        assertThat(wanted.outcome()).isEqualTo(Outcome.NOT_VERIFIED);
+        assertThat(wanted.forPeople()).contains("fails: refused").endsWith("the archive's objects");
+    }
+
+    @Test
+    void onlyOpenAndNewFindingsOfTheListedGroupsCount() {
+        take("\"Checking\":true");
+        assertThat(outcomeOf(finding("HOLE", EARLIER, true, 3))).isEqualTo(Outcome.FINDINGS);
+        assertThat(outcomeOf(finding("OBJECT_MISSING", NOW, false, 3))).isEqualTo(Outcome.FINDINGS);
+        assertThat(outcomeOf(finding("HOLE", EARLIER, false, 3))).isEqualTo(Outcome.EQUAL);
+        assertThat(outcomeOf(finding("HOLE", NOW, true, 4))).isEqualTo(Outcome.EQUAL);
+        assertThat(outcomeOf(finding("CONTRADICTED", NOW, false, 3))).isEqualTo(Outcome.EQUAL);
+    }
+
+    private Outcome outcomeOf(String archive) {
+        take(archive);
+        return wanted.outcome();
+    }
+}
