@@ -83,6 +83,7 @@ class ShardRunnerTest {
 
     private final class Node implements ShardRunner.Node, StoreLoop.Listener, RecordLog.Listener {
         private final WalLoop wal;
+        private final Evidence evidence = new Evidence(new SimulatedDisk().open(), 0);
         private final ChangeLog changes = StoreLoopTest.changes();
         private final StoreLoop.Stores stores = StoreLoopTest.stores(store, changes);
         private volatile PartitionStore read = store;
@@ -154,7 +155,7 @@ class ShardRunnerTest {
         @Override
         public Optional<NodeScrub> scrub() {
             return Optional.of(
-                    new NodeScrub(ScrubLimits.DEFAULT, new Evidence(new SimulatedDisk().open(), 0), NodeId::toString));
+                    new NodeScrub(ScrubLimits.DEFAULT, evidence, NodeId::toString));
         }
 
         @Override
