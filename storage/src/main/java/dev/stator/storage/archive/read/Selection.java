@@ -82,6 +82,12 @@ record Selection(
         if (span == null || lsn > chain.reachedLsn() || !gives(chain, span.floor(), lsn)) {
             throw notAt(chain.group(), lsn);
         }
+        for (Chain other : table.chains()) {
+            // A child that the chain does not know of yet may have hidden what the LSN needs.
+            if (other.exactFromLsn() > lsn && other.span() != null && other.span().range().intersect(range).isPresent()) {
+                throw notAt(chain.group(), lsn);
+            }
+        }
         if (!span.range().contains(range)) {
             List<KeyRange> ranges = new ArrayList<>();
             for (Chain other : table.chains()) {

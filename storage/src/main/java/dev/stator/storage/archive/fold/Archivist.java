@@ -1,0 +1,114 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.core.wire.ArchiveAssignment.Claim;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.ArchiveStatus.State;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the log objects of a cluster into layers and manifests, one bounded step at a time. Calls
+ * block, and one thread makes them.
+ *
+ * <p>For each claim it reads the epoch's latest manifest ({@link State#OPENING}). If that has a
+ * known token, it goes on from it ({@link State#OPEN}); otherwise it rests ({@link State#FOREIGN}).
+ * When another archivist publishes first, it forgets its draft and reads the latest manifest again.
+ */
+public final class Archivist {
+    private final ObjectStore store;
+    private final BlockSeal seal;
+    private final String cluster;
+    private final ArchivistOptions options;
+
+    private Claim claim = new Claim(0, 0, List.of(), false);
+    private Attempts opening = new Attempts();
+    private @Nullable OpenEpoch open;
+
+    /** Why the epoch is foreign; empty if it is not. */
+    private String refusal = "";
+
+    /**
+     * @param cluster the first part of the names of all objects of the cluster, without a slash
+     */
+    public Archivist(ObjectStore store, BlockSeal seal, String cluster, ArchivistOptions options) {
+        this.store = store;
+        this.seal = seal;
+        this.cluster = cluster;
+        this.options = options;
+    }
+
+    /**
+     * Does the next piece of work. A failure of the store shows in the status.
+     *
+     * @param nowMicros the wall clock
+     * @return whether to call again at once; otherwise call with the next assignment, or within a
+     *     second
+     */
+    public boolean step(ArchiveAssignment assignment, long nowMicros) {
+        Claim latest = assignment.claim();
+        if (latest.epoch() != claim.epoch() || latest.token() != claim.token()) {
+            opening = new Attempts();
+            open = null;
+            refusal = "";
+        }
+        claim = latest;
+        if (open == null) {
+            return refusal.isEmpty() && opening.run(() -> open(nowMicros), nowMicros);
+        }
+        boolean hasMore = open.step(assignment, nowMicros);
+        if (open.isOvertaken()) {
+            open = null;
+        }
+        return hasMore;
+    }
+
+    /** Returns what the archivist knows after its last step. */
+    public ArchiveStatus status() {
+        if (open != null) {
+            return open.status(claim);
+        }
+        return refusal.isEmpty()
+                ? ArchiveStatus.without(claim.epoch(), claim.token(), State.OPENING, opening.error())
+                : ArchiveStatus.without(claim.epoch(), claim.token(), State.FOREIGN, refusal);
+    }
+
+    /**
+     * Goes on from the latest manifest that is sound. What only a damaged one had shows as missing
+     * objects and holes.
+     */
+    private boolean open(long nowMicros) throws IOException {
+        Epoch epoch = new Epoch(store, seal, cluster, claim.epoch());
+        Manifests manifests = new Manifests(epoch);
+        List<Long> numbers = manifests.numbersAbove(0);
+        List<String> damage = new ArrayList<>();
+        Manifest latest = numbers.isEmpty() ? Manifest.NONE : null;
+        for (int i = numbers.size() - 1; i >= 0 && latest == null; i--) {
+            try {
+                latest = manifests.read(numbers.get(i));
+            } catch (DamagedObjectException e) {
+                damage.add(String.valueOf(e.getMessage()));
+            }
+        }
+        if (latest == null) {
+            refusal = "none of its manifests is sound: " + damage.getFirst();
+        } else if (!numbers.isEmpty() && !claim.knownTokens().contains(latest.head().token())) {
+            refusal = "its manifest %d is of a tenure that this cluster does not know".formatted(latest.head().number());
+        } else {
+            Draft draft = new Draft(latest, numbers.isEmpty() ? 0 : numbers.getLast(), claim.token(), options);
+            draft.tick(nowMicros);
+            damage.forEach(detail -> draft.found(Kind.OBJECT_ALTERED, detail, false));
+            open = new OpenEpoch(epoch, options, latest, draft);
+        }
+        return open != null;
+    }
+}

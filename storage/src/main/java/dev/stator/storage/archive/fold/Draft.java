@@ -1,0 +1,238 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveReport.Contradiction;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.layer.LayerKey;
+import dev.stator.storage.archive.layer.Rank;
+import dev.stator.storage.archive.manifest.Finding;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Span;
+import dev.stator.storage.archive.manifest.TableHistory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The next manifest of an epoch, as the archivist's tasks change it. */
+final class Draft {
+    private final ArchivistOptions options;
+    private final long token;
+    private final List<Layer> layers;
+    private final NavigableMap<TableId, DraftTable> tables = new TreeMap<>();
+    private final Findings findings;
+
+    /** The number of the manifest that this one follows. */
+    private long number;
+
+    private long fullMergeMicros;
+    private long layersBegun;
+    private long nowMicros;
+
+    /** A tenure publishes before it does anything else, which fences its predecessor. */
+    private boolean isChanged = true;
+
+    /**
+     * @param number that of the latest manifest, which is above the given one's if it is damaged
+     */
+    Draft(Manifest manifest, long number, long token, ArchivistOptions options) {
+        this.options = options;
+        this.token = token;
+        this.number = number;
+        fullMergeMicros = manifest.head().fullMergeMicros();
+        layers = new ArrayList<>(manifest.layers());
+        manifest.tables().forEach(table -> tables.put(table.id(), new DraftTable(table)));
+        findings = new Findings(manifest.findings());
+    }
+
+    /** Returns the wall clock at the beginning of the step. */
+    long nowMicros() {
+        return nowMicros;
+    }
+
+    void tick(long micros) {
+        nowMicros = micros;
+        if (fullMergeMicros == 0 || fullMergeMicros > micros) {
+            fullMergeMicros = micros;
+        }
+    }
+
+    long number() {
+        return number;
+    }
+
+    boolean isChanged() {
+        return isChanged;
+    }
+
+    void changed() {
+        isChanged = true;
+    }
+
+    /** Returns the next manifest, and goes on as the draft of the one after it. */
+    Manifest finish(List<Folded> folded) {
+        tables.values().removeIf(table -> table.hasExpired(nowMicros, options.slackMicros()));
+        tables.values().forEach(table -> table.age(nowMicros, options.slackMicros()));
+        findings.closeIf(this::isOver);
+        isChanged = false;
+        number++;
+        return new Manifest(new Manifest.Head(number, token, nowMicros, fullMergeMicros), folded, layers, histories(), findings.all());
+    }
+
+    // ---- Tables
+
+    List<TableHistory> histories() {
+        return tables.values().stream().map(DraftTable::toHistory).toList();
+    }
+
+    Collection<DraftTable> tables() {
+        return tables.values();
+    }
+
+    /** Returns the table, unless its records are of no use. */
+    @Nullable DraftTable table(TableId id) {
+        DraftTable table = tables.get(id);
+        return table == null || table.isGivenUp() ? null : table;
+    }
+
+    void follow(ArchiveAssignment assignment) {
+        Set<TableId> named = new HashSet<>();
+        for (ArchiveAssignment.Table table : assignment.tables()) {
+            named.add(table.id());
+            isChanged |=
+                    tables.computeIfAbsent(table.id(), id -> new DraftTable(id, nowMicros))
+                            .keepFor(TimeUnit.MILLISECONDS.toMicros(table.retentionMillis()), options.sizeBoundBytes(), nowMicros);
+        }
+        for (DraftTable table : tables.values()) {
+            if (!named.contains(table.id()) && !table.hasEnded()) {
+                table.end(nowMicros);
+                isChanged = true;
+            }
+            table.pin(assignment.pins().stream().filter(pin -> pin.table().equals(table.id())).map(Pin::micros).toList());
+            for (Contradiction contradiction : assignment.contradictions()) {
+                DraftChain chain = table.find(contradiction.group());
+                if (chain != null) {
+                    contradict(chain, contradiction.lsn());
+                }
+            }
+        }
+    }
+
+    /** Nobody knows since when the copy is wrong, so the chain's whole span goes. */
+    private void contradict(DraftChain chain, long lsn) {
+        Span span = chain.span();
+        if (span != null && span.floor() < Rank.ofBase(lsn)) {
+            chain.breakAbove(lsn);
+            isChanged = true;
+            found(Kind.CONTRADICTED, chain, lsn, "the archive's copy differs from the replicas at LSN " + lsn);
+        }
+    }
+
+    // ---- Layers
+
+    List<Layer> layers() {
+        return layers;
+    }
+
+    long sizeBytes() {
+        return layers.stream().mapToLong(Layer::sizeBytes).sum();
+    }
+
+    /** The token keeps apart the layers of archivists that go on from one manifest. */
+    Layer.Id newLayerId() {
+        return new Layer.Id(number, token + layersBegun++);
+    }
+
+    @Nullable Layer layer(Layer.Id id) {
+        return layers.stream().filter(layer -> layer.id().equals(id)).findFirst().orElse(null);
+    }
+
+    /** Adds a layer, or puts it in the place of the one with its id. */
+    void put(Layer layer) {
+        remove(layer.id());
+        if (!layer.parts().isEmpty()) {
+            layers.add(layer);
+        }
+    }
+
+    void remove(Layer.Id id) {
+        layers.removeIf(layer -> layer.id().equals(id));
+        isChanged = true;
+    }
+
+    long fullMergeMicros() {
+        return fullMergeMicros;
+    }
+
+    void mergedFully(long beganMicros) {
+        fullMergeMicros = beganMicros;
+    }
+
+    /**
+     * Takes a missing or altered part out of its layer, and takes back the moments that need it.
+     * Returns whether a layer had an object of that name.
+     */
+    boolean lose(Epoch epoch, BadObject bad) {
+        for (Layer layer : layers) {
+            for (int i = 0; i < layer.parts().size(); i++) {
+                if (epoch.nameOf(layer.id(), layer.parts().get(i).number()).equals(bad.name())) {
+                    lose(layer, i);
+                    found(bad.kind(), bad.detail(), true);
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void lose(Layer layer, int index) {
+        Layer.Part part = layer.parts().get(index);
+        for (DraftTable table : tables.values()) {
+            TableId id = table.id();
+            Predicate<KeyRange> isAffected = range -> layer.mayHold(index, LayerKey.of(id, range.from()), LayerKey.endOf(id, range));
+            if (isAffected.test(KeyRange.ALL)) {
+                table.distrust(isAffected, part.oldestMicros());
+            }
+        }
+        put(layer.without(part));
+    }
+
+    // ---- Findings
+
+    /** Records a finding that is open until the chain has a span that reaches an LSN. */
+    void found(Kind kind, DraftChain chain, long lsn, String detail) {
+        isChanged |= findings.add(new Finding(kind, nowMicros, Optional.of(chain.group()), lsn, detail, true));
+    }
+
+    void found(Kind kind, String detail, boolean isOpen) {
+        isChanged |= findings.add(new Finding(kind, nowMicros, Optional.empty(), 0, detail, isOpen));
+    }
+
+    private boolean isOver(Finding finding) {
+        Stream<DraftTable> live = tables.values().stream().filter(table -> !table.hasEnded());
+        if (finding.kind() == Kind.TOO_LARGE) {
+            return live.noneMatch(DraftTable::isGivenUp);
+        }
+        if (finding.group().isEmpty()) {
+            return live.flatMap(table -> table.chains().stream()).noneMatch(DraftChain::isBroken);
+        }
+        return live.allMatch(table -> {
+            DraftChain chain = table.find(finding.group().get());
+            return chain == null || (chain.hasSpan() && chain.reachedLsn() >= finding.lsn());
+        });
+    }
+}

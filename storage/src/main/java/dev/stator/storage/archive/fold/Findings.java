@@ -1,0 +1,38 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.storage.archive.manifest.Finding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The most recent findings of an epoch. Closed ones give way first. */
+final class Findings {
+    private final List<Finding> all;
+
+    Findings(List<Finding> published) {
+        all = new ArrayList<>(published);
+    }
+
+    List<Finding> all() {
+        return all;
+    }
+
+    /** Returns whether the finding is new: a group has one open finding of a kind at most. */
+    boolean add(Finding finding) {
+        boolean isKnown =
+                finding.group().isPresent()
+                        && all.stream().anyMatch(other -> other.isOpen() && other.kind() == finding.kind() && other.group().equals(finding.group()));
+        if (isKnown) {
+            return false;
+        }
+        if (all.size() >= ArchiveStatus.FINDINGS_MAX) {
+            all.remove(all.stream().filter(other -> !other.isOpen()).findFirst().orElse(all.getFirst()));
+        }
+        return all.add(finding);
+    }
+
+    void closeIf(Predicate<Finding> isOver) {
+        all.replaceAll(finding -> finding.isOpen() && isOver.test(finding) ? finding.closed() : finding);
+    }
+}

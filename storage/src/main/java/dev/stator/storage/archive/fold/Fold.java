@@ -1,0 +1,193 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.layer.LayerWriter;
+import dev.stator.storage.archive.layer.Rank;
+import dev.stator.storage.archive.log.LogObjectName;
+import dev.stator.storage.archive.log.LogObjectReader;
+import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Reads log objects, notes their records in the chains, and sorts the new versions into layers. */
+final class Fold {
+    private static final int OBJECTS_PER_STEP_MAX = 64;
+
+    /** A leader gives up a promise that its clock has fallen so far behind. */
+    private static final long MARK_AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
+
+    /** A step reads at most so many times the buffer's size, since most of it is copies. */
+    private static final int READ_FACTOR = 4;
+
+    private final Epoch epoch;
+    private final ArchivistOptions options;
+    private final Draft draft;
+    private final LogObjects logs;
+    private final Trash trash;
+    private final EntryDigests digests;
+    private final VersionBuffer buffer = new VersionBuffer();
+
+    /** The object that the last step has left half read. A successor reads it again. */
+    private @Nullable Reading reading;
+
+    /** The layer that the store has not confirmed yet. */
+    private Layer.@Nullable Id writing;
+
+    private record Reading(LogObjectName name, LogObjectReader records) {}
+
+    Fold(Epoch epoch, ArchivistOptions options, Draft draft, LogObjects logs, Trash trash) {
+        this.epoch = epoch;
+        this.options = options;
+        this.draft = draft;
+        this.logs = logs;
+        this.trash = trash;
+        this.digests = new EntryDigests(options.digestBytes());
+    }
+
+    /** Fills the buffer, and returns whether there was something to read. */
+    boolean step() throws IOException {
+        int objects = 0;
+        long readBytes = 0;
+        while (objects < OBJECTS_PER_STEP_MAX && readBytes < READ_FACTOR * options.bufferBytes() && !isFull()) {
+            LogObjectName name = reading != null ? reading.name() : logs.next();
+            if (name == null) {
+                break;
+            }
+            objects++;
+            try {
+                readBytes += read(name);
+            } catch (IOException e) {
+                reading = null;
+                skip(name, BadObject.of(e));
+            }
+        }
+        return objects > 0;
+    }
+
+    private boolean isFull() {
+        return buffer.sizeBytes() >= options.bufferBytes();
+    }
+
+    private int read(LogObjectName name) throws IOException {
+        int sizeBytes = 0;
+        if (reading == null) {
+            byte[] bytes = epoch.store().read(name.toString());
+            sizeBytes = bytes.length;
+            reading = new Reading(name, new LogObjectReader(name, bytes, epoch.seal()));
+        }
+        LogObjectReader records = reading.records();
+        while (!isFull()) {
+            ArchiveRecord record = records.next();
+            if (record == null) {
+                reading = null;
+                done(name);
+                break;
+            }
+            take(name.node(), record);
+            draft.changed();
+        }
+        return sizeBytes;
+    }
+
+    private void done(LogObjectName name) {
+        logs.done(name);
+        trash.add(name.toString());
+        draft.changed();
+    }
+
+    /** Other replicas have the entries too, so the chains tell whether this leaves a hole. */
+    private void skip(LogObjectName name, BadObject bad) throws IOException {
+        LogObjectName last = bad.kind() == Kind.OBJECT_MISSING ? lastMissingFrom(name) : name;
+        if (bad.kind() != Kind.OBJECT_MISSING || !logs.mayBeDeleted(last)) {
+            long more = last.sequence() - name.sequence();
+            draft.found(bad.kind(), bad.detail() + (more == 0 ? "" : ", and the next " + more + " too"), false);
+        }
+        done(last);
+    }
+
+    private LogObjectName lastMissingFrom(LogObjectName first) throws IOException {
+        String name = first.toString();
+        long last = logs.vouchedOf(first);
+        for (ObjectStore.Listed next : epoch.store().list(name.substring(0, name.lastIndexOf('/') + 1), name, 1)) {
+            long present = LogObjectName.parse(next.name()).map(LogObjectName::sequence).orElse(0L);
+            last = Math.min(last, present - 1);
+        }
+        return new LogObjectName(first.cluster(), first.node(), first.run(), Math.max(first.sequence(), last));
+    }
+
+    private void take(NodeId node, ArchiveRecord record) {
+        DraftTable table = draft.table(record.table());
+        if (table == null) {
+            return;
+        }
+        DraftChain chain = table.chain(record.group());
+        switch (record) {
+            case ArchiveRecord.Entry entry -> {
+                if (isNew(table, chain, entry)) {
+                    buffer.add(table.id(), Rank.ofEntry(entry.lsn()), entry.versions());
+                }
+            }
+            case ArchiveRecord.Split split -> {
+                if (isNew(table, chain, split)) {
+                    chain.add(new Chain.Split(split.lsn(), split.child(), split.childRange()));
+                }
+            }
+            case ArchiveRecord.Mark mark -> {
+                table.beginIfWhole(chain, mark.range(), mark.lsn());
+                if (mark.settledMicros() <= draft.nowMicros() + MARK_AHEAD_MICROS_MAX) {
+                    chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
+                }
+            }
+            case ArchiveRecord.BasePage page -> {
+                if (chain.addPage(node, page)) {
+                    buffer.add(table.id(), Rank.ofBase(page.lsn()), page.versions());
+                }
+            }
+            case ArchiveRecord.BaseEnd end -> {
+                table.beginIfWhole(chain, end.range(), end.lsn());
+                if (chain.addEnd(node, end)) {
+                    table.beginAt(chain, end);
+                }
+            }
+        }
+        table.handOver(chain);
+    }
+
+    /** Notes the first copy of an entry, and compares every other with it. */
+    private boolean isNew(DraftTable table, DraftChain chain, ArchiveRecord entry) {
+        if (chain.addEntry(entry.lsn())) {
+            digests.remember(entry, chain.range());
+            return true;
+        }
+        EntryDigests.Difference difference = digests.compare(entry);
+        if (difference != null) {
+            table.distrust(range -> range.intersect(difference.range()).isPresent(), difference.fromMicros());
+            draft.found(Kind.COPIES_DIFFER, chain, entry.lsn(), "two replicas have uploaded different entries for LSN " + entry.lsn());
+        }
+        return false;
+    }
+
+    /** Writes the buffer as a layer of the draft. The draft is not whole before that. */
+    void store() throws IOException {
+        if (buffer.sizeBytes() == 0) {
+            return;
+        }
+        Layer.Id id = writing != null ? writing : draft.newLayerId();
+        writing = id;
+        try {
+            draft.put(buffer.writeTo(new LayerWriter(epoch, id, options.partBytes()), draft.nowMicros()));
+            writing = null;
+        } catch (DamagedObjectException e) {
+            trash.add(id);
+            writing = null;
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.core.wire.ArchiveAssignment.Vouched;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.log.LogObjectName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which log objects are folded, and which the nodes have vouched for. Each node's objects are
+ * taken in order, and the nodes in turn, so that the copies of an entry come close together.
+ */
+final class LogObjects {
+    /** Nodes that report no more are forgotten beyond this number. */
+    private static final int NODES_MAX = 1024;
+
+    private final String cluster;
+
+    /** For each node the highest folded sequence of each run, the oldest run first. */
+    private final NavigableMap<NodeId, Map<Long, Long>> folded = new TreeMap<>();
+
+    private final NavigableMap<NodeId, List<Uploaded>> vouched = new TreeMap<>();
+
+    /** What nodes had vouched for before the epoch knew them. Another epoch may have deleted it. */
+    private final Map<NodeId, List<Uploaded>> inherited = new HashMap<>();
+
+    private NodeId lastNode = new NodeId(0, 0);
+
+    LogObjects(String cluster, List<Folded> published) {
+        this.cluster = cluster;
+        for (Folded node : published) {
+            node.runs().forEach(run -> runsOf(node.node()).put(run.run(), run.sequence()));
+        }
+    }
+
+    private Map<Long, Long> runsOf(NodeId node) {
+        return folded.computeIfAbsent(node, _ -> new LinkedHashMap<>());
+    }
+
+    List<Folded> folded() {
+        List<Folded> all = new ArrayList<>();
+        folded.forEach((node, runs) -> {
+            List<Uploaded> uploads = new ArrayList<>();
+            runs.forEach((run, sequence) -> uploads.add(new Uploaded(run, sequence)));
+            all.add(new Folded(node, uploads));
+        });
+        return all;
+    }
+
+    void vouch(List<Vouched> nodes) {
+        vouched.clear();
+        for (Vouched node : nodes) {
+            vouched.put(node.node(), node.runs());
+            if (!folded.containsKey(node.node())) {
+                inherited.putIfAbsent(node.node(), node.runs());
+            }
+        }
+        if (folded.size() > NODES_MAX) {
+            folded.keySet().retainAll(vouched.keySet());
+        }
+    }
+
+    private long sequenceOf(NodeId node, long run) {
+        return folded.getOrDefault(node, Map.of()).getOrDefault(run, 0L);
+    }
+
+    boolean isFolded(LogObjectName name) {
+        return name.sequence() <= sequenceOf(name.node(), name.run());
+    }
+
+    boolean areFolded(List<Vouched> nodes) {
+        return nodes.stream().allMatch(node -> firstUnfolded(node.node(), node.runs()) == null);
+    }
+
+    /** Returns the highest vouched sequence of the object's run. */
+    long vouchedOf(LogObjectName name) {
+        return highest(vouched, name);
+    }
+
+    boolean mayBeDeleted(LogObjectName name) {
+        return name.sequence() <= highest(inherited, name);
+    }
+
+    private static long highest(Map<NodeId, List<Uploaded>> uploads, LogObjectName name) {
+        return uploads.getOrDefault(name.node(), List.of()).stream().filter(run -> run.run() == name.run()).mapToLong(Uploaded::sequence).max().orElse(0);
+    }
+
+    /** Returns the object to fold next, or null if there is none. */
+    @Nullable LogObjectName next() {
+        for (var nodes : List.of(vouched.tailMap(lastNode, false), vouched.headMap(lastNode, true))) {
+            for (var node : nodes.entrySet()) {
+                LogObjectName name = firstUnfolded(node.getKey(), node.getValue());
+                if (name != null) {
+                    lastNode = name.node();
+                    return name;
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable LogObjectName firstUnfolded(NodeId node, List<Uploaded> runs) {
+        for (Uploaded run : runs) {
+            long done = sequenceOf(node, run.run());
+            if (done < run.sequence()) {
+                return new LogObjectName(cluster, node, run.run(), done + 1);
+            }
+        }
+        return null;
+    }
+
+    /** The objects of a run up to this one are done with. */
+    void done(LogObjectName name) {
+        Map<Long, Long> runs = runsOf(name.node());
+        runs.put(name.run(), name.sequence());
+        if (runs.size() > ArchiveReport.RUNS_MAX) {
+            runs.remove(runs.keySet().iterator().next());
+        }
+    }
+}

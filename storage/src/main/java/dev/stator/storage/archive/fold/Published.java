@@ -1,0 +1,88 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.core.wire.ArchiveAssignment.Vouched;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.TableHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** What auto-admin is told of a manifest. */
+final class Published {
+    private final Manifest manifest;
+    private final ArchiveStatus.Manifest summary;
+    private final List<Window> windows = new ArrayList<>();
+
+    Published(Manifest manifest) {
+        this.manifest = manifest;
+        Manifest.Head head = manifest.head();
+        summary =
+                new ArchiveStatus.Manifest(
+                        head.number(),
+                        millis(head.publishedMicros()),
+                        manifest.layers().size(),
+                        manifest.layers().stream().mapToLong(Layer::sizeBytes).sum(),
+                        manifest.folded());
+        for (TableHistory table : manifest.tables()) {
+            table.window(head.publishedMicros() - table.retention().periodMicros()).ifPresent(windows::add);
+        }
+    }
+
+    private static long millis(long micros) {
+        return TimeUnit.MICROSECONDS.toMillis(micros);
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    ArchiveStatus.Manifest summary() {
+        return summary;
+    }
+
+    /**
+     * Returns whether the manifest has objects that a node's directory has not written. Within the
+     * node's present run that shows only that its report is old.
+     */
+    boolean isAheadOf(List<Vouched> nodes) {
+        for (Vouched node : nodes) {
+            List<Uploaded> runs = new ArrayList<>(node.runs());
+            if (!runs.isEmpty()) {
+                runs.add(new Uploaded(runs.removeLast().run(), Long.MAX_VALUE));
+            }
+            if (summary.isAheadOf(node.node(), runs)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The window of a table that waits for a base ends in an open gap. */
+    List<Window> windows(Predicate<TableId> waitsForBase) {
+        return windows.stream().map(window -> waitsForBase.test(window.table()) ? withOpenGap(window) : window).toList();
+    }
+
+    private static Window withOpenGap(Window window) {
+        List<Gap> gaps = new ArrayList<>(window.gaps());
+        gaps.add(new Gap(window.latestMicros() + 1, Gap.OPEN));
+        return new Window(window.table(), window.earliestMicros(), window.latestMicros(), gaps);
+    }
+
+    List<ArchiveStatus.Finding> findings() {
+        return manifest.findings().stream()
+                .map(each -> new ArchiveStatus.Finding(each.kind(), millis(each.foundMicros()), each.group(), each.detail(), each.isOpen()))
+                .toList();
+    }
+
+    /** Returns a time since which every layer has been written or read. */
+    long checkedMillis() {
+        return millis(manifest.layers().stream().mapToLong(Layer::checkedMicros).min().orElse(manifest.head().publishedMicros()));
+    }
+}

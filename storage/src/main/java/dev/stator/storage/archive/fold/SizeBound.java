@@ -1,0 +1,96 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.model.table.TableId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps the layers below half of the bound of size, since a merge writes before it deletes. Above
+ * that it shortens all windows, more with each merge that leaves too much, and at last gives up
+ * tables.
+ */
+final class SizeBound {
+    /** What each round leaves of a window. */
+    private static final List<Double> SHARES = List.of(0.5, 0.125, 0.0);
+
+    private final Draft draft;
+    private final long boundBytes;
+
+    /** How many shares have been tried since the layers were small enough. */
+    private int round;
+
+    private boolean isMergeDue;
+
+    /** Set where pins leave nothing to drop, so that merges do not repeat in vain. */
+    private long toleratedBytes;
+
+    SizeBound(Draft draft, long boundBytes) {
+        this.draft = draft;
+        this.boundBytes = boundBytes;
+    }
+
+    /** Returns whether a merge of all layers must run at once. */
+    boolean needsMerge() {
+        if (!isMergeDue && boundBytes > 0 && draft.sizeBytes() > Math.max(boundBytes / 2, toleratedBytes)) {
+            round = 0;
+            shorten();
+        }
+        return isMergeDue;
+    }
+
+    private void shorten() {
+        double share = SHARES.get(round++);
+        draft.tables().forEach(table -> table.shorten(share));
+        draft.changed();
+        isMergeDue = true;
+    }
+
+    /**
+     * A merge of all layers has ended.
+     *
+     * @param keptBytes the weight of each table in its layer
+     */
+    void merged(long sizeBytes, Map<TableId, Long> keptBytes) {
+        boolean wasDue = isMergeDue;
+        isMergeDue = false;
+        toleratedBytes = 0;
+        long excessBytes = sizeBytes - boundBytes / 8 * 3;
+        if (!wasDue || excessBytes <= 0) {
+            return;
+        }
+        if (round < SHARES.size()) {
+            shorten();
+        } else {
+            long weight = keptBytes.values().stream().mapToLong(Long::longValue).sum();
+            isMergeDue = giveUp((double) excessBytes / sizeBytes * weight, keptBytes);
+            toleratedBytes = sizeBytes + sizeBytes / 4;
+        }
+    }
+
+    /** Gives up deleted tables first, then the largest. Returns whether there was one. */
+    private boolean giveUp(double excessWeight, Map<TableId, Long> weights) {
+        List<DraftTable> candidates =
+                draft.tables().stream()
+                        .filter(table -> weights.containsKey(table.id()) && !table.isGivenUp())
+                        .filter(table -> !table.isPinned() && !table.id().equals(TableId.NONE))
+                        .sorted(Comparator.comparing((DraftTable table) -> !table.hasEnded()).thenComparingLong(table -> -weights.getOrDefault(table.id(), 0L)))
+                        .toList();
+        double left = excessWeight;
+        if (candidates.stream().mapToLong(table -> weights.getOrDefault(table.id(), 0L)).sum() < left) {
+            return false;
+        }
+        for (DraftTable table : candidates) {
+            if (left > 0) {
+                left -= (double) weights.getOrDefault(table.id(), 0L);
+                table.giveUp(boundBytes);
+                draft.found(
+                        Kind.TOO_LARGE,
+                        "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored".formatted(table.id(), boundBytes),
+                        !table.hasEnded());
+            }
+        }
+        return true;
+    }
+}

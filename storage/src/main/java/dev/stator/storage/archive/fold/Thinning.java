@@ -1,0 +1,129 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.archive.layer.LayerKey;
+import dev.stator.storage.archive.layer.Rank;
+import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.KeySlices;
+import dev.stator.storage.archive.manifest.Span;
+import dev.stator.storage.archive.manifest.TableHistory;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Decides which versions of one table a merge keeps. It gets them in the order of a layer, and
+ * judges by the table's history at the merge's beginning. A version goes if
+ *
+ * <ul>
+ *   <li>it counts above no floor that a span has or may get, or
+ *   <li>a later entry hides it at every moment from the horizon on, and at every pin.
+ * </ul>
+ */
+final class Thinning {
+    private final TableHistory table;
+    private final NavigableMap<PlacementKey, List<Span>> spans;
+    private final NavigableMap<PlacementKey, List<Chain>> chains;
+    private final Set<Long> partialBases = new HashSet<>();
+
+    /** For each group, the LSN below which dropped versions were visible. */
+    private final Map<GroupId, Long> exactFrom;
+
+    /** The lowest floor that a chain without a span may get. */
+    private long waitingFloor = Long.MAX_VALUE;
+
+    private Bytes sliceEnd = Bytes.EMPTY;
+    private List<Span> sliceSpans = List.of();
+    private List<Chain> sliceChains = List.of();
+    private long lowestFloor;
+
+    /** The lowest timestamp of the key's entries so far, and the LSN of the last of them. */
+    private long hiddenFromMicros;
+
+    private long hiddenFromLsn;
+
+    Thinning(TableHistory table, Map<GroupId, Long> exactFrom) {
+        this.table = table;
+        this.exactFrom = exactFrom;
+        spans = KeySlices.of(table.spans(), Span::range);
+        chains = KeySlices.of(table.chains().stream().filter(chain -> chain.span() != null).toList(), chain -> spanOf(chain).range());
+        for (Chain chain : table.chains()) {
+            chain.bases().forEach(base -> partialBases.add(Rank.ofBase(base.lsn())));
+            if (chain.span() == null) {
+                waitingFloor = Math.min(waitingFloor, chain.floorMin());
+            }
+        }
+    }
+
+    private static Span spanOf(Chain chain) {
+        return Objects.requireNonNull(chain.span());
+    }
+
+    void beginKey(Bytes key) {
+        hiddenFromMicros = Long.MAX_VALUE;
+        if (key.compareTo(sliceEnd) >= 0) {
+            PlacementKey at = LayerKey.placementKey(key);
+            sliceEnd = LayerKey.endOf(table.id(), new KeyRange(at, spans.higherKey(at)));
+            sliceSpans = Objects.requireNonNull(spans.floorEntry(at)).getValue();
+            sliceChains = Objects.requireNonNull(chains.floorEntry(at)).getValue();
+            lowestFloor = Math.min(waitingFloor, sliceSpans.stream().mapToLong(Span::floor).min().orElse(0));
+        }
+    }
+
+    boolean keeps(long rank, long timestampMicros) {
+        boolean keeps = mayCount(rank) && !isHidden(timestampMicros);
+        if (!Rank.isOfBase(rank)) {
+            hiddenFromMicros = Math.min(hiddenFromMicros, timestampMicros);
+            hiddenFromLsn = Rank.lsn(rank);
+        }
+        return keeps;
+    }
+
+    private boolean mayCount(long rank) {
+        if (!Rank.isOfBase(rank)) {
+            return rank > lowestFloor;
+        }
+        for (Span span : sliceSpans) {
+            if (span.floor() == rank) {
+                return true;
+            }
+        }
+        return partialBases.contains(rank);
+    }
+
+    /** Only an entry that a chain has reached hides, since reads at an LSN must learn of it. */
+    private boolean isHidden(long timestampMicros) {
+        if (hiddenFromMicros > table.retention().horizonMicros()) {
+            return false;
+        }
+        for (long pin : table.pins()) {
+            if (timestampMicros <= pin && pin < hiddenFromMicros) {
+                return false;
+            }
+        }
+        boolean isReached = false;
+        for (Chain chain : sliceChains) {
+            if (hiddenFromLsn <= chain.reachedLsn()) {
+                exactFrom.merge(chain.group(), hiddenFromLsn, Math::max);
+                isReached = true;
+            }
+        }
+        return isReached;
+    }
+
+    /** Returns whether no version below this entry that would count can still come. */
+    boolean hasAllBelow(long rank) {
+        for (Chain chain : sliceChains) {
+            if (rank > spanOf(chain).floor() && Rank.lsn(rank) <= chain.reachedLsn()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
