@@ -10,6 +10,8 @@ import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;
+import dev.stator.core.node.port.SpoolIntake;
+import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
@@ -39,6 +41,10 @@ final class ModelNode implements ShardPort {
     /** The store fails at its damage, and cannot tell where that is. */
     boolean hidesDamage;
 
+    /** The spool of a run that starts from now on. */
+    @Nullable ModelSpool spool;
+
+    boolean flushesByItself = true;
     boolean isBeingSalvaged;
     boolean hasRoomForEvidence = true;
     final List<StoreWrite> evidence = new ArrayList<>();
@@ -88,7 +94,7 @@ final class ModelNode implements ShardPort {
                 20 * MILLIS,
                 running -> {
                     running.onTick(group.nowNanos);
-                    if (group.random.nextInt(20) == 0) {
+                    if (group.random.nextInt(20) == 0 && flushesByItself) {
                         flushStore(() -> {});
                     }
                     if (group.random.nextInt(200) == 0) {
@@ -106,6 +112,7 @@ final class ModelNode implements ShardPort {
     void crash() {
         shard = null;
         store.crash(group.random);
+        Optional.ofNullable(spool).ifPresent(ModelSpool::crash);
     }
 
     Optional<ReplicaStatus> status() {
@@ -183,6 +190,7 @@ final class ModelNode implements ShardPort {
     public void flushStore(Runnable then) {
         inStore(running -> {
             store.flush();
+            Optional.ofNullable(spool).ifPresent(ModelSpool::flush);
             long lsn = store.present.position.appliedLsn();
             running.onStoreFlushed(Map.of(ModelGroup.ID.value(), lsn), group.nowNanos);
             then.run();
@@ -313,6 +321,42 @@ final class ModelNode implements ShardPort {
         @Override
         public void found(GroupId ignored, ScrubFinding finding) {
             group.findings.add(finding);
+        }
+    }
+
+    @Override
+    public Optional<SpoolPort> spool() {
+        return Optional.ofNullable(spool).map(Spooling::new);
+    }
+
+    private final class Spooling implements SpoolPort {
+        private final ModelSpool intake;
+
+        Spooling(ModelSpool intake) {
+            this.intake = intake;
+        }
+
+        @Override
+        public SpoolIntake intake() {
+            return intake;
+        }
+
+        @Override
+        public long settleLagMicros() {
+            return ModelSpool.SETTLE_LAG_MICROS;
+        }
+
+        @Override
+        public void flush(Runnable then) {
+            soon(() -> {
+                intake.flush();
+                then.run();
+            });
+        }
+
+        @Override
+        public void viewAfterBatches(Consumer<SnapshotView> then) {
+            inStore(_ -> then.accept(viewStore()));
         }
     }
 

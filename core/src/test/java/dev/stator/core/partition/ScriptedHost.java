@@ -36,6 +36,7 @@ final class ScriptedHost implements PartitionHost {
     Optional<NodeId> leader = Optional.empty();
     long callsPerSecond;
     long wallClockMillis = 1_000;
+    long maySettleMicros;
     boolean callersHaveGivenUp;
     long collectionBytesMax = Long.MAX_VALUE;
 
@@ -169,6 +170,11 @@ final class ScriptedHost implements PartitionHost {
     @Override
     public long callsPerSecond() {
         return callsPerSecond;
+    }
+
+    @Override
+    public long maySettleMicros() {
+        return maySettleMicros;
     }
 
     @Override

@@ -116,6 +116,15 @@ class SplitProposerTest {
         return answers.getFirst();
     }
 
+    /** The child may take writes before the parent learns of the commit. */
+    @Test
+    void nothingIsSettledWhileASplitIsProposed() {
+        advance(0);
+        assertThat(parent.partition.settle(7)).isEmpty();
+        applySplit();
+        assertThat(parent.partition.settle(7)).hasValue(7);
+    }
+
     /** The child may have a leader, and newer items, before the parent learns of the commit. */
     @Test
     void nothingIsReadOrWrittenFromTheProposalOn() {

@@ -51,6 +51,7 @@ class StoreLoopTest {
     private final SlowDisk store = new SlowDisk();
     private final BlockingQueue<String> news = new LinkedBlockingQueue<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+    private final CompletableFuture<List<String>> newsAtSpoolFlush = new CompletableFuture<>();
     private volatile boolean hasRoom = true;
     private volatile int shards = 1;
     private final StoreLoop loop = loop(store, StoreLoop.GATHER_NANOS_MAX);
@@ -110,6 +111,11 @@ class StoreLoopTest {
                     @Override
                     public void flushed(Map<Long, Long> lsns) {
                         news.add("flushed " + lsns.get(GROUP));
+                    }
+
+                    @Override
+                    public void flushSpool() {
+                        newsAtSpoolFlush.complete(List.copyOf(news));
                     }
 
                     @Override
@@ -175,6 +181,16 @@ class StoreLoopTest {
         store.flushes.release();
         assertThat(next()).isEqualTo("flushed 1");
         assertThat(next()).isEqualTo("first");
+    }
+
+    @Test
+    void theSpoolIsFlushedBeforeALogMayBeCut() throws Exception {
+        store.flushes.release();
+        apply(1);
+        assertThat(next()).isEqualTo("applied 1");
+        flush("done");
+        assertThat(newsAtSpoolFlush.get(30, TimeUnit.SECONDS)).isEmpty();
+        assertThat(next()).isEqualTo("flushed 1");
     }
 
     @Test

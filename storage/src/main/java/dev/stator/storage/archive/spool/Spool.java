@@ -168,13 +168,9 @@ public final class Spool implements SpoolIntake, AutoCloseable {
 
     @Override
     public boolean hasRoomForBase() {
-        SpoolFiles.Status status = files.status();
-        long roomBytes =
-                Math.min(
-                        options.bytesBeforeBase(),
-                        options.allowedBytes(status.bytes(), host.spareBytes()) * 3 / 4);
-        long queuedMax = Math.max(options.blockBytes(), options.fileBytes() / 2);
-        return queuedBytes.get() < queuedMax && status.bytes() <= roomBytes;
+        long takenBytes = files.status().bytes();
+        return queuedBytes.get() < Math.max(options.blockBytes(), options.fileBytes() / 2)
+                && takenBytes <= options.bytesBeforeBase(takenBytes, host.spareBytes());
     }
 
     @Override

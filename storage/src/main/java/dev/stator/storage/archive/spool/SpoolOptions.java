@@ -35,9 +35,9 @@ public record SpoolOptions(boolean spoolsAll, int fileBytes, long queuedBytesMax
         return Math.min(BLOCK_BYTES_MAX, Math.max(1, fileBytes / 4));
     }
 
-    /** Returns how much may wait before a base pauses. */
-    long bytesBeforeBase() {
-        return Math.min(bytesMax / 2, (long) FILES_BEFORE_BASE * fileBytes);
+    /** Returns how much may wait before a base pauses; see {@link #allowedBytes}. */
+    long bytesBeforeBase(long takenBytes, long spareBytes) {
+        return Math.min(allowedBytes(takenBytes, spareBytes) / 2, (long) FILES_BEFORE_BASE * fileBytes);
     }
 
     /**

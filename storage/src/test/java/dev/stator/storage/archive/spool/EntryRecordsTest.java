@@ -1,0 +1,77 @@
+package dev.stator.storage.archive.spool;
+
+import static dev.stator.storage.archive.spool.SpoolFixture.GROUP;
+import static dev.stator.storage.archive.spool.SpoolFixture.TABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
+import dev.stator.core.format.Command;
+import dev.stator.core.format.Command.Change;
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.EncodedCommand;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.wire.FeedPosition;
+import dev.stator.core.wire.TransactionId;
+import dev.stator.core.wire.TransactionMark;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Ballot;
+import dev.stator.replication.LogEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class EntryRecordsTest {
+    private static final AttributeValue NAME = new AttributeValue.S("a");
+    private static final PlacementKey KEY = PlacementKey.of(NAME);
+    private static final StoredItem ITEM = StoredItem.of(Item.of(Map.of("pk", NAME)), 70, 3);
+    private static final List<Change> PUT = List.of(new Change.Put(KEY, ITEM));
+    private static final TransactionId TRANSACTION = new TransactionId(1, 2);
+
+    private static List<Version> versionsOf(Command command) {
+        var entry =
+                new LogEntry(4, Ballot.NONE, LogEntry.Kind.COMMAND, CommandCodec.encode(command));
+        return ((ArchiveRecord.Entry) EntryRecords.of(GROUP, TABLE, entry)).versions();
+    }
+
+    private static EncodedCommand encoded(Command command) {
+        return EncodedCommand.of(CommandCodec.encode(command));
+    }
+
+    @Test
+    void everyFormOfAChangeGivesItsVersion() {
+        var recorded = new Command.RecordedChanges(PUT, List.of(Optional.empty()));
+        var ofCollection =
+                new Command.CollectionChanges(
+                        recorded, true, List.of(new Command.CollectionEffect(3, 0)));
+        var tracked =
+                new Command.TrackedChange(
+                        encoded(ofCollection), Optional.empty(), new Command.ExpiryMove(0, 9));
+        var finished =
+                new Command.TransactionFinished(KEY, TRANSACTION, Optional.of(encoded(tracked)), 0);
+        for (Command command :
+                List.of(new Command.Changes(PUT), recorded, ofCollection, tracked, finished)) {
+            assertThat(versionsOf(command))
+                    .containsExactly(new Version(KEY, 70, Bytes.wrap(ITEM.bytes())));
+        }
+        assertThat(versionsOf(new Command.Changes(List.of(new Change.Delete(KEY, 71)))))
+                .containsExactly(new Version(KEY, 71, null));
+    }
+
+    @Test
+    void whatChangesNoItemOfATableIsAPlaceholder() {
+        var mark = new TransactionMark(TRANSACTION, "id", 70);
+        assertThat(versionsOf(new Command.Prepared(KEY, mark, Optional.of(PUT.getFirst()))))
+                .isEmpty();
+        assertThat(
+                        versionsOf(
+                                new Command.TransactionFinished(
+                                        KEY, TRANSACTION, Optional.empty(), 70)))
+                .isEmpty();
+        assertThat(versionsOf(new Command.IndexChanges(GROUP, FeedPosition.START, PUT))).isEmpty();
+    }
+}
