@@ -1,9 +1,9 @@
 package dev.stator.core.format;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
-import dev.stator.model.Bytes;
 import dev.stator.replication.GroupId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -119,7 +119,9 @@ class SpoolingTest {
 
     private void drop(ModelNode node) {
         Address admin = new Address(node.id, Address.Role.ADMIN, 0);
-        var message = new Envelope(admin, Address.storage(node.id), new Message.DropReplica(1, ModelGroup.ID));
+        var message =
+                new Envelope(
+                        admin, Address.storage(node.id), new Message.DropReplica(1, ModelGroup.ID));
         node.after(0, shard -> shard.onMessage(message, group.nowNanos));
     }
 

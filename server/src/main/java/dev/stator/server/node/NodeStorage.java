@@ -60,7 +60,8 @@ final class NodeStorage {
 
     /** The files that are opened first, because recovering shards use them. */
     record Stores(PartitionStore store, ChangeLog changes, Optional<NodeSpool> spool) {
-        static Stores open(NodePlan plan, NodeFiles files, Optional<NodeSpool> spool, Logger logger) throws IOException {
+        static Stores open(NodePlan plan, NodeFiles files, Optional<NodeSpool> spool, Logger logger)
+                throws IOException {
             PartitionStore store = files.openStore(plan.memory());
             ChangeLog changes =
                     orClose(

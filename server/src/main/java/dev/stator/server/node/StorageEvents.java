@@ -21,7 +21,8 @@ final class StorageEvents implements RecordLog.Listener, StoreLoop.Listener {
     /**
      * @param freeSpace empty if the files are in memory
      */
-    StorageEvents(List<ShardRunner> shards, Optional<FreeSpace> freeSpace, Optional<NodeSpool> spool) {
+    StorageEvents(
+            List<ShardRunner> shards, Optional<FreeSpace> freeSpace, Optional<NodeSpool> spool) {
         this.spool = spool;
         this.shards = shards;
         this.freeSpace = freeSpace;

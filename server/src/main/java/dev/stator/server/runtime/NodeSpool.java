@@ -40,7 +40,9 @@ public final class NodeSpool implements AutoCloseable {
     private final Uploader uploader;
     private final StepThread uploads;
 
-    /** Holds one write at most, and one flush for each replica. Its thread starts with the first. */
+    /**
+     * Holds one write at most, and one flush for each replica. Its thread starts with the first.
+     */
     private final ExecutorService writer;
 
     /**

@@ -50,8 +50,8 @@ import java.util.function.Consumer;
  * full, and then {@link #keepsUp} tells that no more should come.
  *
  * <p>The node's change log is given its entries as they come. It is flushed after the store, before
- * any shard hears of the flush; so what is told to be on disk is in both. The same holds for
- * the spool.
+ * any shard hears of the flush; so what is told to be on disk is in both. The same holds for the
+ * spool.
  *
  * <p>Damage that no shard has a replica for is forgotten. The files of a damaged store can go once
  * every shard has started, and a flush has no void position and no damage.

@@ -39,7 +39,11 @@ final class SpoolProcess {
     /**
      * @param shards a live list, which has all shards by the {@link #start}
      */
-    SpoolProcess(NodeProcess process, NodeFiles files, SimulatedArchive archive, List<ShardProcess> shards) {
+    SpoolProcess(
+            NodeProcess process,
+            NodeFiles files,
+            SimulatedArchive archive,
+            List<ShardProcess> shards) {
         this.process = process;
         this.files = files;
         this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
@@ -50,7 +54,10 @@ final class SpoolProcess {
                 Spool.open(
                         host,
                         new SpoolOptions(
-                                archive.archivesAll(), FILE_BYTES, QUEUED_BYTES_MAX, Math.max(FILE_BYTES, archive.spoolBytesMax())));
+                                archive.archivesAll(),
+                                FILE_BYTES,
+                                QUEUED_BYTES_MAX,
+                                Math.max(FILE_BYTES, archive.spoolBytesMax())));
         Uploader.Setup setup =
                 new Uploader.Setup(
                         uploads.store(),

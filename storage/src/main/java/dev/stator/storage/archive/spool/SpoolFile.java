@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * block   version(1) length(4) checksum(4) records
  * </pre>
  *
- * The checksum is the CRC-32C of the file's number, the block's offset, its version and its records.
+ * The checksum is the CRC-32C of the file's number, the block's offset, its version and its
+ * records.
  */
 final class SpoolFile {
     static final int HEAD_BYTES = 1 + 2 * Integer.BYTES;

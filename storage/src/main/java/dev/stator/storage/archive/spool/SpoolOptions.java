@@ -37,7 +37,8 @@ public record SpoolOptions(boolean spoolsAll, int fileBytes, long queuedBytesMax
 
     /** Returns how much may wait before a base pauses; see {@link #allowedBytes}. */
     long bytesBeforeBase(long takenBytes, long spareBytes) {
-        return Math.min(allowedBytes(takenBytes, spareBytes) / 2, (long) FILES_BEFORE_BASE * fileBytes);
+        return Math.min(
+                allowedBytes(takenBytes, spareBytes) / 2, (long) FILES_BEFORE_BASE * fileBytes);
     }
 
     /**
