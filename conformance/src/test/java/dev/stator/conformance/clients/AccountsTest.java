@@ -90,6 +90,15 @@ class AccountsTest {
     }
 
     @Test
+void aTableOfAnotherAccountCannotBeRestored() {
+new KeyedTable("recoverable", "pk").createAndWait(ada);
+ada.updateContinuousBackups(request -> request.tableName("recoverable").pointInTimeRecoverySpecification(it -> it.pointInTimeRecoveryEnabled(true)));
+String arn = "arn:aws:dynamodb:us-east-1:111111111111:table/recoverable";
+assertThatThrownBy(() -> bob.restoreTableToPointInTime(request -> request.sourceTableName("recoverable").targetTableName("taken").useLatestRestorableTime(true))).hasMessageContaining("Table not found: recoverable");
+assertThatThrownBy(() -> bob.restoreTableToPointInTime(request -> request.sourceTableArn(arn).targetTableName("taken").useLatestRestorableTime(true))).hasMessageContaining("Access is denied");
+}
+
+@Test
     void tablesOfOneNameAreApart() {
         new KeyedTable("both", "pk").createAndWait(ada);
         new KeyedTable("both", "pk").createAndWait(bob);
@@ -179,6 +188,9 @@ class AccountsTest {
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'
                     ReplaceNode    | {"NodeName":"x"}              | no node 'x'
+                    ListJobs       | {}                            | "Jobs":[
+                    CancelJob      | {"Job":987}                   | no job 987
+                    RestoreArchivedTable | {"TableName":"abc","TargetTableName":"def","RestoreDateTime":1} | not found: abc
                     """)
     void adminOperationsAreForOperatorsOnly(String operation, String body, String answer)
             throws Exception {

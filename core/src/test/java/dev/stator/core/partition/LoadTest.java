@@ -1,0 +1,71 @@
+package dev.stator.core.partition;
+
+import dev.stator.model.Item;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.stator.core.partition.Requests.item;
+import static dev.stator.core.partition.Requests.key;
+import static dev.stator.core.partition.Requests.put;
+import static dev.stator.core.partition.Requests.delete;
+import static dev.stator.core.partition.Requests.get;
+
+import dev.stator.core.wire.PartitionRequest.Change;
+import dev.stator.core.wire.PartitionRequest.Write;
+import dev.stator.core.wire.PartitionResponse.ConditionFailed;
+import dev.stator.core.wire.PartitionResponse.Got;
+import dev.stator.core.wire.PartitionResponse.Written;
+
+/** Tests the write of a restore's loader, and that it changes nothing when it arrives after the table has opened. */
+class LoadTest extends PartitionFixture {
+    private static Write load(String pk, long v) {
+        return new Write(key(pk), new Change.Load(item(pk, v)), Optional.empty(), false, false, false);
+    }
+
+    private Optional<Item> stored(String pk) {
+        return ((Got) leader.call(get(pk, true))).item();
+    }
+
+    @Test
+    void aLoadAddsItsItemOnce() {
+        assertThat(leader.call(load("a", 1))).isInstanceOf(Written.class);
+        int entries = leader.log.size();
+
+        assertThat(leader.call(load("a", 1))).isInstanceOf(ConditionFailed.class);
+        assertThat(stored("a")).contains(item("a", 1));
+        assertThat(leader.log).hasSize(entries);
+    }
+
+    @Test
+    void aLateLoadDoesNotOverwriteAClient() {
+        leader.call(load("a", 1));
+        leader.call(put("a", 2));
+
+        assertThat(leader.call(load("a", 1))).isInstanceOf(ConditionFailed.class);
+        assertThat(stored("a")).contains(item("a", 2));
+    }
+
+    @Test
+    void aLateLoadDoesNotReviveADeletedItemAlsoAfterARestart() {
+        leader.call(load("a", 1));
+        leader.call(delete("a"));
+        assertThat(leader.call(load("a", 1))).isEqualTo(Evaluated.LATE_LOAD);
+
+        leader.partition = leader.over(new ItemCache(0));
+        leader.lead();
+
+        assertThat(leader.call(load("a", 1))).isEqualTo(Evaluated.LATE_LOAD);
+        assertThat(stored("a")).isEmpty();
+    }
+
+    @Test
+    void aDeleteThatIsOnlyProposedFencesTheLoadBehindIt() {
+        leader.call(load("a", 1));
+        leader.send(delete("a"));
+        host.completeReads();
+
+        assertThat(leader.call(load("a", 1))).isEqualTo(Evaluated.LATE_LOAD);
+        assertThat(stored("a")).isEmpty();
+    }
+}

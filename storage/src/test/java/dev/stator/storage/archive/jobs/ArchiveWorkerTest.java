@@ -1,0 +1,242 @@
+package dev.stator.storage.archive.jobs;
+
+import java.util.ArrayList;
+import dev.stator.model.AttributesBuilder;
+import java.util.function.Consumer;
+import java.io.IOException;
+import dev.stator.model.Item;
+import java.util.Iterator;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import java.util.List;
+import dev.stator.core.jobs.LoadPort;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import dev.stator.model.key.PlacementKey;
+import java.util.Set;
+import java.util.SplittableRandom;
+import dev.stator.model.table.TableId;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.jobs.JobWorker.Report;
+import dev.stator.core.jobs.JobWorker.State;
+import dev.stator.core.jobs.LoadPort.Outcome;
+import dev.stator.core.jobs.LoadPort.Row;
+import dev.stator.model.AttributeValue;
+
+/** Tests the worker and its loader on a scripted source and router. */
+class ArchiveWorkerTest {
+    private static final int ITEMS = 10 * Loader.BATCH_ITEMS_MAX + 5;
+    private static final int ITEM_BYTES = 10;
+    private static final Outcome LOADED = new LoadPort.Loaded();
+
+    private record Sent(TableId table, List<Row> rows, Consumer<Outcome> then) {}
+
+    private final NavigableMap<PlacementKey, Item> items = new TreeMap<>();
+    private final List<Sent> inFlight = new ArrayList<>();
+    private final Map<TableId, Set<PlacementKey>> loaded = new TreeMap<>();
+    private final ArchiveWorker worker = new ArchiveWorker(this::open, (table, rows, then) -> inFlight.add(new Sent(table, rows, then)), () -> this.nowNanos, () -> {});
+    private long nowNanos;
+    private int reads;
+
+    /** The read of this number throws the failure. */
+    private int failingRead = -1;
+
+    private IOException failure = new IOException("the store is away");
+
+    ArchiveWorkerTest() {
+        for (int i = 0; i < ITEMS; i++) {
+            AttributeValue.S key = new AttributeValue.S("k" + i);
+            AttributesBuilder item = new AttributesBuilder();
+            item.put("pk", key);
+            items.put(PlacementKey.of(key), item.toItem());
+        }
+    }
+
+    private ItemSource.Cursor open(JobOrder.Load load, Optional<PlacementKey> after) {
+        Iterator<Map.Entry<PlacementKey, Item>> rest = after.map(key -> items.tailMap(key, false)).orElse(items).entrySet().iterator();
+        return () -> {
+            if (reads++ == failingRead) {
+                throw failure;
+            }
+            if (!rest.hasNext()) {
+                return null;
+            }
+            Map.Entry<PlacementKey, Item> next = rest.next();
+            return new ItemSource.Entry(next.getKey(), StoredItem.of(next.getValue(), load.atMicros(), ITEM_BYTES));
+        };
+    }
+
+    private static JobOrder order(long id, JobProgress from) {
+        return new JobOrder(id, new JobOrder.Load(1, new TableId(99), 5, new TableId(id)), from);
+    }
+
+    private void begin() {
+        worker.assign(List.of(order(1, JobProgress.NONE)));
+        settle();
+    }
+
+    /** Steps until the worker waits, and returns for how many milliseconds. */
+    private long settle() {
+        for (int i = 0; i < 100; i++) {
+            long millis = worker.step();
+            if (millis > 0) {
+                return millis;
+            }
+        }
+        throw new AssertionError("the worker never waits");
+    }
+
+    private void answer(int index, Outcome outcome) {
+        Sent sent = inFlight.remove(index);
+        if (outcome.equals(LOADED)) {
+            sent.rows().forEach(row -> loaded.computeIfAbsent(sent.table(), _ -> new TreeSet<>()).add(row.key()));
+        }
+        sent.then().accept(outcome);
+        settle();
+    }
+
+    private Report report() {
+        return worker.reports().getFirst();
+    }
+
+    private void finish() {
+        for (int i = 0; i < 1_000 && !worker.reports().stream().allMatch(report -> report.state() == State.DONE); i++) {
+            if (inFlight.isEmpty()) {
+                nowNanos += TimeUnit.MILLISECONDS.toNanos(settle());
+                settle();
+            } else {
+                answer(0, LOADED);
+            }
+        }
+        for (Report report : worker.reports()) {
+            assertThat(report).isEqualTo(new Report(report.id(), State.DONE, new JobProgress(Optional.of(items.lastKey()), ITEMS, (long) ITEMS * ITEM_BYTES), ""));
+        }
+    }
+
+    /** With any order of answers and any deferrals, no checkpoint passes an item that is not loaded. */
+    @Test
+    void aCheckpointCoversOnlyLoadedItemsAndAnotherWorkerResumesAtIt() {
+        for (int seed = 0; seed < 20; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            loaded.clear();
+            worker.assign(List.of());
+            begin();
+            for (int i = 0; i < 1_000 && report().state() != State.DONE; i++) {
+                if (inFlight.isEmpty()) {
+                    nowNanos += TimeUnit.MILLISECONDS.toNanos(settle());
+                    settle();
+                    continue;
+                }
+                assertThat(inFlight).hasSizeLessThanOrEqualTo(Loader.BATCHES_MAX);
+                answer(random.nextInt(inFlight.size()), random.nextInt(5) == 0 ? new LoadPort.Deferred("busy") : LOADED);
+                JobProgress progress = report().progress();
+                Set<PlacementKey> covered = progress.after().map(key -> items.headMap(key, true).keySet()).orElse(Set.of());
+                assertThat(loaded.getOrDefault(new TableId(1), Set.of()).containsAll(covered)).as("seed %d", seed).isTrue();
+                assertThat(progress.items()).as("seed %d", seed).isEqualTo(covered.size());
+                if (random.nextInt(8) == 0) {
+                    worker.assign(List.of());
+                    inFlight.clear();
+                    worker.assign(List.of(order(1, progress)));
+                }
+            }
+            finish();
+            assertThat(loaded.get(new TableId(1))).as("seed %d", seed).hasSize(ITEMS);
+        }
+    }
+
+    @Test
+    void underOverloadOneBatchIsSentAfterGrowingPauses() {
+        begin();
+        for (int i = 0; i < 3; i++) {
+            answer(0, LOADED);
+        }
+        assertThat(inFlight).hasSize(4);
+
+        while (!inFlight.isEmpty()) {
+            answer(0, new LoadPort.Deferred("overloaded"));
+        }
+        long pauseMillis = settle();
+        assertThat(report().state()).isEqualTo(State.WAITING);
+        assertThat(report().reason()).isEqualTo("overloaded");
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+        settle();
+        assertThat(inFlight).hasSize(1);
+        answer(0, new LoadPort.Deferred("overloaded"));
+        assertThat(settle()).isGreaterThan(pauseMillis);
+        finish();
+    }
+
+    @Test
+    void slowBatchesAreSentOneAtATime() {
+        begin();
+        for (int i = 0; i < 5; i++) {
+            nowNanos += Loader.SLOW_NANOS + 1;
+            answer(0, LOADED);
+            assertThat(inFlight).hasSize(1);
+        }
+    }
+
+    @Test
+    void aBatchWithoutAnOutcomeIsSentAgain() {
+        begin();
+        inFlight.clear();
+        finish();
+        assertThat(loaded.get(new TableId(1))).hasSize(ITEMS);
+    }
+
+    @Test
+    void aStoreThatIsAwayIsWaitedFor() {
+        failingRead = Loader.BATCH_ITEMS_MAX + 3;
+        begin();
+        answer(0, LOADED);
+
+        assertThat(report().state()).isEqualTo(State.WAITING);
+        assertThat(report().reason()).isEqualTo("the store is away");
+        finish();
+        assertThat(loaded.get(new TableId(1))).hasSize(ITEMS);
+    }
+
+    @Test
+    void lostItemsAndARejectedItemFailTheJob() {
+        failingRead = 3;
+        failure = new ItemSource.ItemsLostException(new IOException("a layer is missing"));
+        begin();
+        assertThat(report()).isEqualTo(new Report(1, State.FAILED, JobProgress.NONE, "a layer is missing"));
+
+        worker.assign(List.of());
+        begin();
+        answer(0, new LoadPort.Rejected("too large"));
+        assertThat(report()).isEqualTo(new Report(1, State.FAILED, JobProgress.NONE, "too large"));
+        assertThat(inFlight).isEmpty();
+    }
+
+    @Test
+    void aJobThatIsTakenAwaySendsNothingMore() {
+        begin();
+        worker.assign(List.of());
+        answer(0, LOADED);
+
+        assertThat(inFlight).isEmpty();
+        assertThat(worker.reports()).isEmpty();
+    }
+
+    @Test
+    void jobsTakeTurns() {
+        worker.assign(List.of(order(1, JobProgress.NONE), order(2, JobProgress.NONE)));
+        settle();
+        nowNanos += ArchiveWorker.TURN_NANOS;
+        answer(0, LOADED);
+
+        assertThat(inFlight).extracting(Sent::table).containsExactly(new TableId(2));
+        finish();
+        assertThat(loaded.values()).hasSize(2).allMatch(keys -> keys.size() == ITEMS);
+    }
+}
