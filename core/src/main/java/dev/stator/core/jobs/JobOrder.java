@@ -12,9 +12,6 @@ public record JobOrder(long id, Task task, JobProgress from) {
     /** The kinds of work. */
     public sealed interface Task {}
 
-    /**
-     * Loads the items that an epoch of the archive has of the source at a timestamp into the
-     * target.
-     */
-    public record Load(long epoch, TableId source, long atMicros, TableId target) implements Task {}
+    /** Loads the items of the source into the target. */
+    public record Load(TableMoment source, TableId target) implements Task {}
 }

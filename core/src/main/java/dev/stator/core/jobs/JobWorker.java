@@ -1,6 +1,11 @@
 package dev.stator.core.jobs;
 
+import dev.stator.model.Item;
+import dev.stator.model.key.PlacementKey;
+
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The port from auto-admin to the worker that moves the data of jobs on a thread of its own. No
@@ -16,6 +21,12 @@ public interface JobWorker {
                 @Override
                 public List<Report> reports() {
                     return List.of();
+                }
+
+                @Override
+                public Supplier<Optional<Found>> find(TableMoment moment, PlacementKey key) {
+                    return () ->
+                            Optional.of(new Found(Optional.empty(), "this node reads no archive"));
                 }
             };
 
@@ -42,4 +53,14 @@ public interface JobWorker {
 
     /** Returns the latest state of the assigned jobs that the worker has taken up. */
     List<Report> reports();
+
+    /**
+     * What the archive has of one key.
+     *
+     * @param error why the archive could not be read; otherwise empty
+     */
+    record Found(Optional<Item> item, String error) {}
+
+    /** Begins to read one item from the archive. The supplier is empty until that has ended. */
+    Supplier<Optional<Found>> find(TableMoment moment, PlacementKey key);
 }

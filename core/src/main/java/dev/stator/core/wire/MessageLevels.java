@@ -101,19 +101,21 @@ final class MessageLevels {
 
     private static int of(PartitionRequest<?> request) {
         return switch (request) {
-            case PartitionRequest.Write write ->
-                    write.change() instanceof PartitionRequest.Change.Load
-                            ? FeatureLevel.RESTORES
-                            : FIRST;
+            case PartitionRequest.Write write -> of(write.change());
+            case PartitionRequest.Prepare prepare ->
+                    prepare.change().map(MessageLevels::of).orElse(FIRST);
             case PartitionRequest.Get _,
                     PartitionRequest.Range _,
-                    PartitionRequest.Prepare _,
                     PartitionRequest.Finish _,
                     PartitionRequest.ReadVersion _ ->
                     FIRST;
             case PartitionRequest.ReadChanges _, PartitionRequest.Expire _ -> STREAMS;
             case PartitionRequest.FindKeptChanges _ -> NODES_JOIN;
         };
+    }
+
+    private static int of(PartitionRequest.Change change) {
+        return change instanceof PartitionRequest.Change.Load ? FeatureLevel.RESTORES : FIRST;
     }
 
     private static int of(PartitionResponse response) {

@@ -2,11 +2,12 @@ package dev.stator.core.autoadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
+import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.autoadmin.records.SystemStore;
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.routing.RouterLimits;
@@ -48,6 +49,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +98,7 @@ public final class SmallWorld {
         public NodeUsage usage = NodeUsage.NONE;
 
         public Optional<ArchivePort> archive = Optional.empty();
+        public JobWorker worker = JobWorker.NONE;
 
         public Host(NodeId node) {
             this.node = node;
@@ -127,6 +130,11 @@ public final class SmallWorld {
                         @Override
                         public Optional<ArchivePort> archive() {
                             return archive;
+                        }
+
+                        @Override
+                        public JobWorker jobWorker() {
+                            return worker;
                         }
 
                         @Override

@@ -1,26 +1,32 @@
 package dev.stator.core.partition;
 
-import dev.stator.model.Item;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.stator.core.partition.Requests.delete;
+import static dev.stator.core.partition.Requests.get;
 import static dev.stator.core.partition.Requests.item;
 import static dev.stator.core.partition.Requests.key;
 import static dev.stator.core.partition.Requests.put;
-import static dev.stator.core.partition.Requests.delete;
-import static dev.stator.core.partition.Requests.get;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionRequest.Write;
 import dev.stator.core.wire.PartitionResponse.ConditionFailed;
 import dev.stator.core.wire.PartitionResponse.Got;
 import dev.stator.core.wire.PartitionResponse.Written;
+import dev.stator.model.Item;
 
-/** Tests the write of a restore's loader, and that it changes nothing when it arrives after the table has opened. */
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+
+/**
+ * Tests the write of a restore's loader, and that it changes nothing when it arrives after the
+ * table has opened.
+ */
 class LoadTest extends PartitionFixture {
     private static Write load(String pk, long v) {
-        return new Write(key(pk), new Change.Load(item(pk, v)), Optional.empty(), false, false, false);
+        return new Write(
+                key(pk), new Change.Load(item(pk, v)), Optional.empty(), false, false, false);
     }
 
     private Optional<Item> stored(String pk) {

@@ -308,7 +308,8 @@ final class AdminCommand {
 
         private ScrubTable list(AdminClient client, Optional<WantedScrub> wanted)
                 throws IOException, InterruptedException {
-            ScrubTable all = client.scrubs(
+            ScrubTable all =
+                    client.scrubs(
                             wanted.<Map<String, Long>>map(WantedScrub::awaited).orElse(Map.of()),
                             wanted.filter(WantedScrub::asksForFiles).isPresent());
             if (all.isOn()) {

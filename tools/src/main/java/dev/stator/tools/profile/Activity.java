@@ -39,7 +39,7 @@ public enum Activity {
     STORE("store", "org.rocksdb.", "dev.stator.storage.store.", "dev.stator.core.store."),
     PARTITION("partition", "dev.stator.core.partition.", "dev.stator.core.format."),
     MESSAGES("messages", "dev.stator.core.wire.", "dev.stator.server.rpc."),
-    CONTROL("control plane", "dev.stator.core.autoadmin."),
+    CONTROL("control plane", "dev.stator.core.autoadmin.", "dev.stator.core.jobs."),
     RUNTIME(
             "runtime",
             "dev.stator.server.runtime.",

@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
@@ -98,9 +99,10 @@ final class Restores {
         Restore restore = restoreOf(target);
         return Optional.of(
                 new JobOrder.Load(
-                        archive.epoch().orElseThrow(),
-                        restore.source(),
-                        restore.atMicros(),
+                        new TableMoment(
+                                archive.epoch().orElseThrow(),
+                                restore.source(),
+                                restore.atMicros()),
                         target.id()));
     }
 

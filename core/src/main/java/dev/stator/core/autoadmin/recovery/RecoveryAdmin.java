@@ -46,60 +46,40 @@ public final class RecoveryAdmin {
     public void request(AdminRequest.AboutRecovery request, Consumer<AdminResponse> reply) {
         long deadlineNanos = context.nowNanos() + WAIT_NANOS;
         Consumer<AdminResponse> withWindow =
-                response -> {
-                    if (response instanceof AdminResponse.Table found) {
-                        answerWhenSettled(found.table(), deadlineNanos, reply);
-                    } else {
-                        reply.accept(response);
-                    }
-                };
+                withTable(reply, table -> answerWhenSettled(table, deadlineNanos, reply));
         switch (request) {
             case AdminRequest.DescribeRecovery(var accountId, var tableName) ->
-                    withTable(
-                            accountId,
-                            tableName,
-                            reply,
-                            table -> answerWhenSettled(table, deadlineNanos, reply));
-            case AdminRequest.ChangeRecovery change -> {
-                if (change.periodDays() > 0 && !archive.isAvailable()) {
-                    context.answerAsLeader(
-                            () -> new AdminResponse.Failed(RecoveryErrors.NO_ARCHIVE), reply);
-                } else {
-                    context.submit(new RecoveryTask(context, change, withWindow), reply);
-                }
-            }
+                    context.answerAsLeader(() -> find(accountId, tableName), withWindow);
+            case AdminRequest.ChangeRecovery change ->
+                    context.submit(
+                            new RecoveryTask(context, change, archive::isAvailable, withWindow),
+                            reply);
             case AdminRequest.RestoreTable restore ->
-                    withTable(
-                            restore.source().accountId(),
-                            restore.source().name(),
-                            reply,
-                            source -> restore(restore, source, reply));
+                    context.answerAsLeader(
+                            () -> find(restore.source().accountId(), restore.source().name()),
+                            withTable(reply, source -> restore(restore, source, reply)));
             case AdminRequest.RestoreArchivedTable restore ->
-                    withTable(
-                            restore.accountId(),
-                            restore.tableName(),
-                            reply,
-                            source -> restore(restore, source, reply));
+                    context.answerAsLeader(
+                            () -> find(restore.accountId(), restore.tableName()),
+                            found -> restoreAny(restore, found, reply));
         }
     }
 
-    /** Goes on with a table once the leadership is confirmed, unless the cluster cannot restore. */
-    private void withTable(
-            String accountId,
-            String tableName,
-            Consumer<AdminResponse> reply,
-            Consumer<TableDescriptor> then) {
-        context.answerAsLeader(
-                () -> find(accountId, tableName),
-                response -> {
-                    if (response instanceof AdminResponse.Table found) {
-                        then.accept(found.table());
-                    } else {
-                        reply.accept(response);
-                    }
-                });
+    /**
+     * Returns a receiver that goes on with a table, and passes any other response to the client.
+     */
+    private static Consumer<AdminResponse> withTable(
+            Consumer<AdminResponse> reply, Consumer<TableDescriptor> then) {
+        return response -> {
+            if (response instanceof AdminResponse.Table found) {
+                then.accept(found.table());
+            } else {
+                reply.accept(response);
+            }
+        };
     }
 
+    /** Returns the table, or why the cluster cannot restore it. */
     private AdminResponse find(String accountId, String tableName) {
         if (context.records().level() < FeatureLevel.RESTORES) {
             return new AdminResponse.Failed(FeatureLevel.NO_RESTORES_YET);
@@ -170,27 +150,52 @@ public final class RecoveryAdmin {
         }
     }
 
+    /**
+     * The table that had the name at the moment may have been deleted since, and another may have
+     * the name.
+     */
+    private void restoreAny(
+            AdminRequest.RestoreArchivedTable request,
+            AdminResponse present,
+            Consumer<AdminResponse> reply) {
+        boolean wasAnother =
+                present instanceof AdminResponse.Failed(ApiError.TableNotFound _)
+                        || (present instanceof AdminResponse.Table found
+                                && found.table().identity().createdAtMillis() > request.atMillis());
+        Consumer<AdminResponse> restore =
+                withTable(reply, source -> restore(request, source, reply));
+        if (wasAnother) {
+            new DeletedTableSearch(context, request, restore).start(archive);
+        } else {
+            restore.accept(present);
+        }
+    }
+
     private void restore(
             AdminRequest.RestoreArchivedTable request,
             TableDescriptor source,
             Consumer<AdminResponse> reply) {
-        if (!archive.archivesAll() && source.settings().recovery() == null) {
-            reply.accept(new AdminResponse.Failed(RecoveryErrors.notArchived(source.name())));
-            return;
-        }
         long nowMillis = context.wallMillis();
         RestorableTimes times = times(source, source.identity().createdAtMillis());
+        boolean isArchived = archive.isArchived(source.id());
+        Optional<ApiError> refusal;
+        if (source.isRestoring()) {
+            refusal = Optional.of(AdminErrors.beingCreated(source.name()));
+        } else if (!isArchived && times.window().isEmpty()) {
+            refusal = Optional.of(RecoveryErrors.notArchived(source.name()));
+        } else {
+            refusal =
+                    refusal(
+                            source,
+                            times,
+                            request.atMillis(),
+                            isArchived ? times.presentOrLatest(nowMillis) : times.latestMillis());
+        }
         begin(
                 source,
                 RestoredTables.copyOf(source, request.targetName(), nowMillis),
                 request.atMillis(),
-                source.isRestoring()
-                        ? Optional.of(AdminErrors.beingCreated(source.name()))
-                        : refusal(
-                                source,
-                                times,
-                                request.atMillis(),
-                                times.presentOrLatest(nowMillis)),
+                refusal,
                 reply);
     }
 

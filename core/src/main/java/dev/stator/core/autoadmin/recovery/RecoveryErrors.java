@@ -2,6 +2,8 @@ package dev.stator.core.autoadmin.recovery;
 
 import dev.stator.model.error.ApiError;
 
+import java.time.Instant;
+
 /** The errors of point-in-time recovery. Clients match on the wording of the messages. */
 final class RecoveryErrors {
     static final ApiError NO_ARCHIVE =
@@ -30,5 +32,17 @@ final class RecoveryErrors {
     static ApiError noBaseYet(String tableName) {
         return new ApiError.PointInTimeRecoveryUnavailable(
                 "The archive has no base of table '" + tableName + "' yet. Please retry later");
+    }
+
+    static ApiError notFoundAt(String tableName, long atMillis) {
+        return new ApiError.TableNotFound(
+                "Table not found: "
+                        + tableName
+                        + ". The archive knows no such table at "
+                        + Instant.ofEpochMilli(atMillis));
+    }
+
+    static ApiError unreadable(String reason) {
+        return new ApiError.ServiceUnavailable("The archive cannot be read: " + reason);
     }
 }

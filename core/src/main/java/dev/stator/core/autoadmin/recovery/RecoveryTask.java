@@ -13,6 +13,7 @@ import dev.stator.model.table.TableStatus;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -20,10 +21,16 @@ import java.util.function.Consumer;
  */
 final class RecoveryTask extends ClientTask {
     private final ChangeRecovery request;
+    private final BooleanSupplier hasArchive;
 
-    RecoveryTask(AdminContext context, ChangeRecovery request, Consumer<AdminResponse> reply) {
+    RecoveryTask(
+            AdminContext context,
+            ChangeRecovery request,
+            BooleanSupplier hasArchive,
+            Consumer<AdminResponse> reply) {
         super(context, reply);
         this.request = request;
+        this.hasArchive = hasArchive;
     }
 
     @Override
@@ -35,6 +42,8 @@ final class RecoveryTask extends ClientTask {
             fail(new ApiError.Validation("The recovery period is too long"));
         } else if (records().level() < FeatureLevel.RESTORES) {
             fail(FeatureLevel.NO_RESTORES_YET);
+        } else if (request.periodDays() > 0 && !hasArchive.getAsBoolean()) {
+            fail(RecoveryErrors.NO_ARCHIVE);
         } else if (before.status() == TableStatus.CREATING || before.table().isRestoring()) {
             fail(RecoveryErrors.beingCreated(request.tableName()));
         } else {

@@ -31,7 +31,8 @@ record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> 
                 window);
     }
 
-    private static long latestOf(Window window) {
+    /** Returns the latest whole millisecond that the window has. */
+    static long latestOf(Window window) {
         long latest = lastBelow(window.latestMicros() + 1);
         for (Gap gap : window.gaps().reversed()) {
             if (gap.contains(microsOf(latest))) {
@@ -49,7 +50,7 @@ record RestorableTimes(long earliestMillis, long latestMillis, Optional<Window> 
         return Math.floorDiv(micros, MICROS);
     }
 
-    private static long microsOf(long millis) {
+    static long microsOf(long millis) {
         return millis * MICROS + MICROS - 1;
     }
 

@@ -1,9 +1,8 @@
 package dev.stator.storage.archive.jobs;
 
 import dev.stator.core.format.StoredItem;
-import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.TableMoment;
 import dev.stator.model.key.KeyRange;
-import dev.stator.model.key.PlacementKey;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
@@ -15,7 +14,6 @@ import dev.stator.storage.archive.read.NotRestorableException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.Optional;
 import java.util.function.LongFunction;
 
 /** Reads the items of jobs from the archive. It keeps nothing between two cursors. */
@@ -37,10 +35,10 @@ public final class ArchiveSource implements ItemSource {
     }
 
     @Override
-    public Cursor open(JobOrder.Load load, Optional<PlacementKey> after) throws IOException {
-        KeyRange rest = after.map(key -> new KeyRange(key.next(), null)).orElse(KeyRange.ALL);
-        ArchiveReader reader = new ArchiveReader(epochs.apply(load.epoch()), memoryBytes);
-        ArchivedItems items = read(() -> reader.at(load.source(), rest, load.atMicros()));
+    public Cursor open(TableMoment moment, KeyRange range) throws IOException {
+
+        ArchiveReader reader = new ArchiveReader(epochs.apply(moment.epoch()), memoryBytes);
+        ArchivedItems items = read(() -> reader.at(moment.table(), range, moment.atMicros()));
         return () -> {
             ArchivedItem next = ArchiveSource.<@Nullable ArchivedItem>read(items::next);
             return next == null

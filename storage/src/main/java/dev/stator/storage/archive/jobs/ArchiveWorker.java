@@ -1,9 +1,14 @@
 package dev.stator.storage.archive.jobs;
 
+import java.util.concurrent.ArrayBlockingQueue;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.jobs.LoadPort;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +17,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The worker of jobs. It has one cursor and one {@link Loader} at a time, so its memory does not
@@ -26,6 +34,9 @@ import java.util.function.LongSupplier;
 public final class ArchiveWorker implements JobWorker {
     /** How long a job runs while another one is ready. */
     static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** How many reads of single items may wait. */
+    static final int LOOKUPS_MAX = 16;
 
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
@@ -55,6 +66,10 @@ public final class ArchiveWorker implements JobWorker {
 
     private record Turn(Assigned job, Loader loader, long beganNanos) {}
 
+    private record Lookup(
+            TableMoment moment, PlacementKey key, AtomicReference<Optional<Found>> found) {}
+
+    private final BlockingQueue<Lookup> lookups = new ArrayBlockingQueue<>(LOOKUPS_MAX);
     private final ItemSource source;
     private final Loader.Surroundings surroundings;
     private volatile List<Assigned> jobs = List.of();
@@ -88,12 +103,42 @@ public final class ArchiveWorker implements JobWorker {
         return jobs.stream().map(job -> job.report).toList();
     }
 
+    @Override
+    public Supplier<Optional<Found>> find(TableMoment moment, PlacementKey key) {
+        Lookup lookup = new Lookup(moment, key, new AtomicReference<>(Optional.empty()));
+        if (!lookups.offer(lookup)) {
+            return () -> Optional.of(new Found(Optional.empty(), "too many reads are waiting"));
+        }
+        surroundings.wake().run();
+        return lookup.found()::get;
+    }
+
+    private Found read(Lookup lookup) {
+        try {
+            ItemSource.Entry entry =
+                    source.open(lookup.moment(), new KeyRange(lookup.key(), lookup.key().next()))
+                            .next();
+            return new Found(Optional.ofNullable(entry).map(found -> found.item().item()), "");
+        } catch (IOException | MalformedEncodingException e) {
+            return new Found(Optional.empty(), reasonOf(e));
+        }
+    }
+
+    private static String reasonOf(Exception e) {
+        return Objects.requireNonNullElse(e.getMessage(), e.toString());
+    }
+
     private long nowNanos() {
         return surroundings.clock().getAsLong();
     }
 
     /** Does a bounded piece of work, and returns the milliseconds until the next step is due. */
     public long step() {
+        Lookup lookup = lookups.poll();
+        if (lookup != null) {
+            lookup.found().set(Optional.of(read(lookup)));
+            return 0;
+        }
         if (turn != null && !jobs.contains(turn.job())) {
             turn = null;
         }
@@ -120,15 +165,12 @@ public final class ArchiveWorker implements JobWorker {
             }
             return advance(turn);
         } catch (ItemSource.ItemsLostException e) {
-            job.tell(State.FAILED, job.report.progress(), String.valueOf(e.getMessage()));
+            job.tell(State.FAILED, job.report.progress(), reasonOf(e));
         } catch (RuntimeException e) {
             // The job would move to the next node, and stop that one too.
             job.tell(State.FAILED, job.report.progress(), e.toString());
         } catch (IOException e) {
-            job.tell(
-                    State.WAITING,
-                    job.report.progress(),
-                    Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            job.tell(State.WAITING, job.report.progress(), reasonOf(e));
             job.retryNanos = Math.clamp(job.retryNanos * 3 / 2, RETRY_NANOS_MIN, RETRY_NANOS_MAX);
             job.dueNanos = nowNanos() + job.retryNanos;
         }
@@ -138,9 +180,11 @@ public final class ArchiveWorker implements JobWorker {
 
     private Loader loaderOf(Assigned job) throws IOException {
         JobProgress from = job.report.progress();
+        KeyRange rest =
+                from.after().map(key -> new KeyRange(key.next(), null)).orElse(KeyRange.ALL);
         return switch (job.order.task()) {
             case JobOrder.Load load ->
-                    new Loader(surroundings, load.target(), source.open(load, from.after()), from);
+                    new Loader(surroundings, load.target(), source.open(load.source(), rest), from);
         };
     }
 

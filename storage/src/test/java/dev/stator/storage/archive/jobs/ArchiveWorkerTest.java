@@ -1,40 +1,45 @@
 package dev.stator.storage.archive.jobs;
 
-import java.util.ArrayList;
-import dev.stator.model.AttributesBuilder;
-import java.util.function.Consumer;
-import java.io.IOException;
-import dev.stator.model.Item;
-import java.util.Iterator;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
-import java.util.List;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.JobWorker.Report;
+import dev.stator.core.jobs.JobWorker.State;
 import dev.stator.core.jobs.LoadPort;
+import dev.stator.core.jobs.LoadPort.Outcome;
+import dev.stator.core.jobs.LoadPort.Row;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import dev.stator.model.key.PlacementKey;
 import java.util.Set;
 import java.util.SplittableRandom;
-import dev.stator.model.table.TableId;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import dev.stator.core.format.StoredItem;
-import dev.stator.core.jobs.JobWorker.Report;
-import dev.stator.core.jobs.JobWorker.State;
-import dev.stator.core.jobs.LoadPort.Outcome;
-import dev.stator.core.jobs.LoadPort.Row;
-import dev.stator.model.AttributeValue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Tests the worker and its loader on a scripted source and router. */
 class ArchiveWorkerTest {
     private static final int ITEMS = 10 * Loader.BATCH_ITEMS_MAX + 5;
     private static final int ITEM_BYTES = 10;
+    private static final TableMoment MOMENT = new TableMoment(1, new TableId(99), 5);
     private static final Outcome LOADED = new LoadPort.Loaded();
 
     private record Sent(TableId table, List<Row> rows, Consumer<Outcome> then) {}
@@ -42,7 +47,12 @@ class ArchiveWorkerTest {
     private final NavigableMap<PlacementKey, Item> items = new TreeMap<>();
     private final List<Sent> inFlight = new ArrayList<>();
     private final Map<TableId, Set<PlacementKey>> loaded = new TreeMap<>();
-    private final ArchiveWorker worker = new ArchiveWorker(this::open, (table, rows, then) -> inFlight.add(new Sent(table, rows, then)), () -> this.nowNanos, () -> {});
+    private final ArchiveWorker worker =
+            new ArchiveWorker(
+                    this::open,
+                    (table, rows, then) -> inFlight.add(new Sent(table, rows, then)),
+                    () -> this.nowNanos,
+                    () -> {});
     private long nowNanos;
     private int reads;
 
@@ -60,8 +70,9 @@ class ArchiveWorkerTest {
         }
     }
 
-    private ItemSource.Cursor open(JobOrder.Load load, Optional<PlacementKey> after) {
-        Iterator<Map.Entry<PlacementKey, Item>> rest = after.map(key -> items.tailMap(key, false)).orElse(items).entrySet().iterator();
+    private ItemSource.Cursor open(TableMoment moment, KeyRange range) {
+        Iterator<Map.Entry<PlacementKey, Item>> rest =
+                items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
         return () -> {
             if (reads++ == failingRead) {
                 throw failure;
@@ -70,12 +81,13 @@ class ArchiveWorkerTest {
                 return null;
             }
             Map.Entry<PlacementKey, Item> next = rest.next();
-            return new ItemSource.Entry(next.getKey(), StoredItem.of(next.getValue(), load.atMicros(), ITEM_BYTES));
+            return new ItemSource.Entry(
+                    next.getKey(), StoredItem.of(next.getValue(), moment.atMicros(), ITEM_BYTES));
         };
     }
 
     private static JobOrder order(long id, JobProgress from) {
-        return new JobOrder(id, new JobOrder.Load(1, new TableId(99), 5, new TableId(id)), from);
+        return new JobOrder(id, new JobOrder.Load(MOMENT, new TableId(id)), from);
     }
 
     private void begin() {
@@ -97,7 +109,10 @@ class ArchiveWorkerTest {
     private void answer(int index, Outcome outcome) {
         Sent sent = inFlight.remove(index);
         if (outcome.equals(LOADED)) {
-            sent.rows().forEach(row -> loaded.computeIfAbsent(sent.table(), _ -> new TreeSet<>()).add(row.key()));
+            sent.rows()
+                    .forEach(row ->
+                            loaded.computeIfAbsent(sent.table(), _ -> new TreeSet<>())
+                                    .add(row.key()));
         }
         sent.then().accept(outcome);
         settle();
@@ -108,7 +123,11 @@ class ArchiveWorkerTest {
     }
 
     private void finish() {
-        for (int i = 0; i < 1_000 && !worker.reports().stream().allMatch(report -> report.state() == State.DONE); i++) {
+        for (int i = 0;
+                i < 1_000
+                        && !worker.reports().stream()
+                                .allMatch(report -> report.state() == State.DONE);
+                i++) {
             if (inFlight.isEmpty()) {
                 nowNanos += TimeUnit.MILLISECONDS.toNanos(settle());
                 settle();
@@ -117,11 +136,22 @@ class ArchiveWorkerTest {
             }
         }
         for (Report report : worker.reports()) {
-            assertThat(report).isEqualTo(new Report(report.id(), State.DONE, new JobProgress(Optional.of(items.lastKey()), ITEMS, (long) ITEMS * ITEM_BYTES), ""));
+            assertThat(report)
+                    .isEqualTo(
+                            new Report(
+                                    report.id(),
+                                    State.DONE,
+                                    new JobProgress(
+                                            Optional.of(items.lastKey()),
+                                            ITEMS,
+                                            (long) ITEMS * ITEM_BYTES),
+                                    ""));
         }
     }
 
-    /** With any order of answers and any deferrals, no checkpoint passes an item that is not loaded. */
+    /**
+     * With any order of answers and any deferrals, no checkpoint passes an item that is not loaded.
+     */
     @Test
     void aCheckpointCoversOnlyLoadedItemsAndAnotherWorkerResumesAtIt() {
         for (int seed = 0; seed < 20; seed++) {
@@ -136,10 +166,17 @@ class ArchiveWorkerTest {
                     continue;
                 }
                 assertThat(inFlight).hasSizeLessThanOrEqualTo(Loader.BATCHES_MAX);
-                answer(random.nextInt(inFlight.size()), random.nextInt(5) == 0 ? new LoadPort.Deferred("busy") : LOADED);
+                answer(
+                        random.nextInt(inFlight.size()),
+                        random.nextInt(5) == 0 ? new LoadPort.Deferred("busy") : LOADED);
                 JobProgress progress = report().progress();
-                Set<PlacementKey> covered = progress.after().map(key -> items.headMap(key, true).keySet()).orElse(Set.of());
-                assertThat(loaded.getOrDefault(new TableId(1), Set.of()).containsAll(covered)).as("seed %d", seed).isTrue();
+                Set<PlacementKey> covered =
+                        progress.after()
+                                .map(key -> items.headMap(key, true).keySet())
+                                .orElse(Set.of());
+                assertThat(loaded.getOrDefault(new TableId(1), Set.of()).containsAll(covered))
+                        .as("seed %d", seed)
+                        .isTrue();
                 assertThat(progress.items()).as("seed %d", seed).isEqualTo(covered.size());
                 if (random.nextInt(8) == 0) {
                     worker.assign(List.of());
@@ -209,7 +246,8 @@ class ArchiveWorkerTest {
         failingRead = 3;
         failure = new ItemSource.ItemsLostException(new IOException("a layer is missing"));
         begin();
-        assertThat(report()).isEqualTo(new Report(1, State.FAILED, JobProgress.NONE, "a layer is missing"));
+        assertThat(report())
+                .isEqualTo(new Report(1, State.FAILED, JobProgress.NONE, "a layer is missing"));
 
         worker.assign(List.of());
         begin();
@@ -226,6 +264,22 @@ class ArchiveWorkerTest {
 
         assertThat(inFlight).isEmpty();
         assertThat(worker.reports()).isEmpty();
+    }
+
+    @Test
+    void singleItemsAreFoundOrTheReasonIsTold() {
+        failingRead = 2;
+        var present = worker.find(MOMENT, items.firstKey());
+        var absent = worker.find(MOMENT, items.firstKey().next());
+        var failed = worker.find(MOMENT, items.firstKey());
+        assertThat(present.get()).isEmpty();
+        settle();
+
+        assertThat(present.get())
+                .contains(new JobWorker.Found(Optional.of(items.firstEntry().getValue()), ""));
+        assertThat(absent.get()).contains(new JobWorker.Found(Optional.empty(), ""));
+        assertThat(failed.get())
+                .contains(new JobWorker.Found(Optional.empty(), "the store is away"));
     }
 
     @Test

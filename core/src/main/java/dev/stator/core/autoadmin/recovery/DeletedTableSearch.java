@@ -1,0 +1,95 @@
+package dev.stator.core.autoadmin.recovery;
+
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.SystemItems;
+import dev.stator.core.jobs.JobWorker.Found;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.AdminMessage.AdminRequest.RestoreArchivedTable;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.TableContents;
+import dev.stator.model.table.TableId;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Finds the table that had a name at a past moment, by reading its record from the archive of the
+ * system group. The answer is that table, or an error.
+ */
+final class DeletedTableSearch {
+    /** The creation of the restored table may take 3 more seconds of the 5 that a router waits. */
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final AdminContext context;
+    private final RestoreArchivedTable request;
+    private final Consumer<AdminResponse> then;
+    private final long beganNanos;
+
+    DeletedTableSearch(
+            AdminContext context, RestoreArchivedTable request, Consumer<AdminResponse> then) {
+        this.context = context;
+        this.request = request;
+        this.then = then;
+        this.beganNanos = context.nowNanos();
+    }
+
+    void start(ArchiveAdmin archive) {
+        Window system = archive.window(TableId.NONE).orElse(null);
+        if (system == null
+                || request.atMillis() < TimeUnit.MICROSECONDS.toMillis(system.earliestMicros())) {
+            found(
+                    new Found(
+                            Optional.empty(),
+                            archive.archivesAll() && system == null ? "it is not open yet" : ""));
+            return;
+        }
+        // An earlier record will do, because the table's own window shows whether it lasted.
+        long atMillis = Math.min(request.atMillis(), RestorableTimes.latestOf(system));
+        TableMoment moment =
+                new TableMoment(
+                        archive.epoch().orElseThrow(),
+                        TableId.NONE,
+                        RestorableTimes.microsOf(atMillis));
+        await(
+                context.host()
+                        .jobWorker()
+                        .find(
+                                moment,
+                                SystemItems.tableKey(
+                                        SystemItems.sortKey(
+                                                request.accountId(), request.tableName()))));
+    }
+
+    private void await(Supplier<Optional<Found>> answer) {
+        Optional<Found> found = answer.get();
+        if (found.isPresent()) {
+            found(found.get());
+        } else if (context.nowNanos() - beganNanos >= WAIT_NANOS) {
+            found(new Found(Optional.empty(), "the object store has not answered in time"));
+        } else {
+            context.after(POLL_NANOS, () -> await(answer));
+        }
+    }
+
+    private void found(Found found) {
+        if (found.item().isPresent()) {
+            then.accept(
+                    new AdminResponse.Table(
+                            SystemItems.decodeTable(found.item().get()).table(),
+                            TableContents.NONE));
+        } else {
+            then.accept(
+                    new AdminResponse.Failed(
+                            found.error().isEmpty()
+                                    ? RecoveryErrors.notFoundAt(
+                                            request.tableName(), request.atMillis())
+                                    : RecoveryErrors.unreadable(found.error())));
+        }
+    }
+}

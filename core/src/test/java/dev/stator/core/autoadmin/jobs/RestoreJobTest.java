@@ -1,0 +1,382 @@
+package dev.stator.core.autoadmin.jobs;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.wanted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.records.JobList;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.tables.IndexWorkTest;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.operations.tables.RestoredTables;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.Job;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableStatus;
+import dev.stator.replication.NodeId;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Tests how auto-admin admits restores and drives their jobs, with a scripted archive and worker.
+ */
+class RestoreJobTest {
+    private static final String SOURCE = "orders";
+    private static final String TARGET = "restored";
+    private static final long MICROS = 1_000;
+    private static final JobProgress HALF =
+            new JobProgress(Optional.of(PlacementKey.of(new AttributeValue.S("m"))), 5, 50);
+    private static final JobProgress ALL =
+            new JobProgress(Optional.of(PlacementKey.of(new AttributeValue.S("z"))), 9, 90);
+
+    private final SmallWorld world = new SmallWorld(1);
+    private final Map<NodeId, Node> nodes = new TreeMap<>();
+    private List<Window> windows = List.of();
+    private long enabledMillis;
+
+    /** The archivist and the worker of one node. */
+    private final class Node implements ArchivePort, JobWorker {
+        @Nullable ArchiveAssignment assignment;
+        List<JobOrder> orders = List.of();
+        List<JobWorker.Report> reports = List.of();
+
+        void report(JobWorker.State state, JobProgress progress, String reason) {
+            reports =
+                    List.of(new JobWorker.Report(orders.getFirst().id(), state, progress, reason));
+        }
+
+        @Override
+        public ArchiveReport report() {
+            return ArchiveReport.NONE;
+        }
+
+        @Override
+        public boolean archivesAll() {
+            return true;
+        }
+
+        @Override
+        public String location() {
+            return "scripted";
+        }
+
+        @Override
+        public void obey(ArchiveOrders given) {}
+
+        @Override
+        public long newToken() {
+            return world.nowMillis + 1;
+        }
+
+        @Override
+        public void assign(ArchiveAssignment given) {
+            assignment = given;
+        }
+
+        @Override
+        public void assign(List<JobOrder> given) {
+            orders = given;
+            reports = given.isEmpty() ? List.of() : reports;
+        }
+
+        @Override
+        public void dismiss() {
+            assignment = null;
+        }
+
+        @Override
+        public Optional<ArchiveStatus> status() {
+            return Optional.ofNullable(assignment)
+                    .map(given ->
+                            new ArchiveStatus(
+                                    given.claim().epoch(),
+                                    given.claim().token(),
+                                    ArchiveStatus.State.OPEN,
+                                    "",
+                                    ArchiveStatus.Manifest.NONE,
+                                    windows,
+                                    List.of(),
+                                    List.of(),
+                                    ArchiveStatus.Check.NONE));
+        }
+
+        @Override
+        public List<JobWorker.Report> reports() {
+            return reports;
+        }
+
+        @Override
+        public Supplier<Optional<JobWorker.Found>> find(TableMoment moment, PlacementKey key) {
+            return Optional::empty;
+        }
+    }
+
+    @BeforeEach
+    void createSource() {
+        world.hosts.forEach((id, host) -> {
+            Node node = new Node();
+            nodes.put(id, node);
+            host.archive = Optional.of(node);
+            host.worker = node;
+        });
+        world.lead(NODE_A);
+        world.run(500);
+        world.ask(new AdminRequest.CreateTable(wanted(SOURCE)));
+        world.ask(IndexWorkTest.add(SOURCE, "by-day"));
+        world.run(2_000);
+        enabledMillis =
+                ((AdminResponse.Recovery)
+                                world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1)))
+                        .earliestMillis();
+        world.run(10_000);
+        settleUpTo(enabledMillis + 9_000);
+    }
+
+    private void settleUpTo(long millis, Gap... gaps) {
+        windows =
+                List.of(
+                        new Window(
+                                record(SOURCE).id(),
+                                SmallWorld.WALL_MILLIS * MICROS,
+                                millis * MICROS,
+                                List.of(gaps)));
+    }
+
+    private TableRecord record(String name) {
+        return world.store.table(ACCOUNT, name).orElseThrow();
+    }
+
+    private Node node(NodeId id) {
+        return Objects.requireNonNull(nodes.get(id));
+    }
+
+    private AdminRequest restore(String target, long atMillis) {
+        TableDescriptor source = record(SOURCE).table();
+        return new AdminRequest.RestoreTable(
+                source.identity(), RestoredTables.copyOf(source, target, 0), Optional.of(atMillis));
+    }
+
+    private void begin() {
+        assertThat(world.ask(restore(TARGET, enabledMillis + 1_000)))
+                .isInstanceOf(AdminResponse.Table.class);
+        assertThat(node(NODE_A).orders).hasSize(1);
+    }
+
+    private ApiError refused(AdminRequest request) {
+        return ((AdminResponse.Failed) world.ask(request)).error();
+    }
+
+    private Job job() {
+        return ((AdminResponse.Jobs) world.ask(new AdminRequest.ListJobs())).jobs().getLast();
+    }
+
+    private TableStatus described() {
+        return ((AdminResponse.Table) world.ask(new AdminRequest.DescribeTable(ACCOUNT, TARGET)))
+                .table()
+                .status();
+    }
+
+    private void assertClosed() {
+        assertThat(described()).isEqualTo(TableStatus.CREATING);
+        nodes.keySet().forEach(node -> assertThat(world.denies(node, ACCOUNT, TARGET)).isTrue());
+    }
+
+    private void assertOpens() {
+        world.run(1_000);
+        assertThat(described()).isEqualTo(TableStatus.ACTIVE);
+        assertThat(world.denies(NODE_B, ACCOUNT, TARGET)).isFalse();
+        assertThat(job().state()).isEqualTo(Job.State.DONE);
+        assertThat(job().progress().items()).isEqualTo(ALL.items());
+    }
+
+    @Test
+    void theTargetIsClosedUntilItemsAndIndexesAreThere() {
+        world.isBackfilled = false;
+        begin();
+        assertClosed();
+        assertThat(record(TARGET).definition().schema().globalIndexes()).isEmpty();
+
+        node(NODE_A).report(JobWorker.State.DONE, ALL, "");
+        world.run(5_000);
+        assertClosed();
+        assertThat(job().detail()).isEqualTo("building indexes");
+        assertThat(node(NODE_A).orders).isEmpty();
+
+        world.isBackfilled = true;
+        assertOpens();
+        world.checkSettled();
+    }
+
+    @Test
+    void theTargetTakesNoChangesMeanwhile() {
+        begin();
+
+        assertThat(refused(new AdminRequest.DeleteTable(ACCOUNT, TARGET)))
+                .isInstanceOf(ApiError.ResourceInUse.class);
+        assertThat(refused(new AdminRequest.CreateTable(wanted(TARGET))))
+                .isInstanceOf(ApiError.ResourceInUse.class);
+        assertThat(
+                        refused(
+                                new AdminRequest.UpdateTable(
+                                        ACCOUNT, TARGET, new TableChange.DeletionProtection(true))))
+                .isInstanceOf(ApiError.ResourceNotFound.class);
+        assertThat(refused(new AdminRequest.DescribePolicy(ACCOUNT, TARGET)))
+                .isInstanceOf(ApiError.ResourceNotFound.class);
+        assertThat(refused(new AdminRequest.ChangeRecovery(ACCOUNT, TARGET, 1)))
+                .isInstanceOf(ApiError.ContinuousBackupsUnavailable.class);
+        assertThat(refused(restore(TARGET, enabledMillis))).isInstanceOf(ApiError.TableInUse.class);
+    }
+
+    @Test
+    void theNextTenureResumesAtTheCheckpointThoughTheSourceIsDeleted() {
+        begin();
+        TableId source = record(SOURCE).id();
+        node(NODE_A).report(JobWorker.State.RUNNING, HALF, "");
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(3_000);
+        world.lead(NODE_B);
+        world.run(2_000);
+
+        assertThat(node(NODE_A).orders).isEmpty();
+        assertThat(node(NODE_B).orders).extracting(JobOrder::from).containsExactly(HALF);
+        assertThat(Objects.requireNonNull(node(NODE_B).assignment).pins())
+                .containsExactly(
+                        new ArchiveAssignment.Pin(source, (enabledMillis + 1_001) * MICROS - 1));
+        node(NODE_B).report(JobWorker.State.DONE, ALL, "");
+        assertOpens();
+        assertThat(Objects.requireNonNull(node(NODE_B).assignment).pins()).isEmpty();
+    }
+
+    @Test
+    void aDeposedAutoAdminCannotEndTheJob() {
+        begin();
+        world.deposeSilently(NODE_B);
+        node(NODE_A).report(JobWorker.State.FAILED, HALF, "stale");
+        world.run(5_000);
+
+        assertClosed();
+        assertThat(job().state()).isEqualTo(Job.State.RUNNING);
+    }
+
+    @Test
+    void aFailedJobKeepsItsReasonAndLosesItsTarget() {
+        begin();
+        node(NODE_A).report(JobWorker.State.WAITING, HALF, "the store is away");
+        assertThat(job().state()).isEqualTo(Job.State.WAITING);
+        node(NODE_A).report(JobWorker.State.FAILED, HALF, "a layer is missing");
+        world.run(6_000);
+
+        assertThat(job().state()).isEqualTo(Job.State.FAILED);
+        assertThat(job().detail()).isEqualTo("a layer is missing");
+        assertThat(world.store.table(ACCOUNT, TARGET)).isEmpty();
+        assertThat(world.ask(new AdminRequest.ListEvents()).toString())
+                .contains("has failed: a layer is missing");
+        world.checkSettled();
+    }
+
+    @Test
+    void aCancelledRestoreNeverOpensAndAnOpenedOneCannotBeCancelled() {
+        world.isBackfilled = false;
+        begin();
+        node(NODE_A).report(JobWorker.State.DONE, ALL, "");
+        world.run(1_000);
+        world.ask(new AdminRequest.CancelJob(job().id()));
+        world.isBackfilled = true;
+        world.run(6_000);
+        assertThat(job().state()).isEqualTo(Job.State.CANCELLED);
+        assertThat(world.store.table(ACCOUNT, TARGET)).isEmpty();
+
+        begin();
+        node(NODE_A).report(JobWorker.State.DONE, ALL, "");
+        assertOpens();
+        assertThat(refused(new AdminRequest.CancelJob(job().id())).message()).contains("has ended");
+    }
+
+    @Test
+    void aRestoreToTheMomentOfEnablingWaitsForTheArchive() {
+        settleUpTo(enabledMillis - 1_000);
+        assertThat(world.ask(new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE)))
+                .isEqualTo(new AdminResponse.Recovery(1, enabledMillis, enabledMillis));
+        world.ask(restore(TARGET, enabledMillis));
+        assertThat(job().state()).isEqualTo(Job.State.WAITING);
+        assertThat(node(NODE_A).orders).isEmpty();
+
+        settleUpTo(enabledMillis + 1);
+        world.run(200);
+        assertThat(node(NODE_A).orders).hasSize(1);
+    }
+
+    @Test
+    void momentsOutsideTheWindowAndInGapsAreRefused() {
+        settleUpTo(
+                enabledMillis + 9_000,
+                new Gap((enabledMillis + 2_000) * MICROS, (enabledMillis + 3_000) * MICROS),
+                new Gap((enabledMillis + 8_000) * MICROS, Gap.OPEN));
+
+        assertThat(world.ask(new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE)))
+                .isEqualTo(new AdminResponse.Recovery(1, enabledMillis, enabledMillis + 7_999));
+        for (long atMillis :
+                List.of(enabledMillis - 1, enabledMillis + 8_000, Long.MIN_VALUE, Long.MAX_VALUE)) {
+            assertThat(refused(restore(TARGET, atMillis)).message()).contains("must be within");
+        }
+        assertThat(refused(restore(TARGET, enabledMillis + 2_999)).message())
+                .contains("lies in a gap");
+        assertThat(world.ask(restore(TARGET, enabledMillis + 3_000)))
+                .isInstanceOf(AdminResponse.Table.class);
+    }
+
+    @Test
+    void restoresAreBoundedInNumber() {
+        for (int i = 0; i < JobList.UNFINISHED_MAX; i++) {
+            world.begin(restore(TARGET + i, enabledMillis));
+            world.run(20);
+        }
+        world.run(1_000);
+
+        assertThat(node(NODE_A).orders).hasSize(JobList.UNFINISHED_MAX);
+        assertThat(refused(restore(TARGET, enabledMillis)))
+                .isInstanceOf(ApiError.LimitExceeded.class);
+    }
+
+    @Test
+    void aClusterWithoutAnArchiveNamesTheKeyAndCanStillDisable() {
+        world.host(NODE_B).archive = Optional.empty();
+        world.lead(NODE_B);
+        world.run(1_000);
+
+        assertThat(refused(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 2)).message())
+                .contains("'archive'");
+        assertThat(refused(restore(TARGET, enabledMillis)).message()).contains("'archive'");
+        assertThat(world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0)))
+                .isEqualTo(AdminResponse.Recovery.DISABLED);
+    }
+}
