@@ -9,6 +9,7 @@ import java.util.UUID;
 /**
  * What a node needs to write and read its cluster's archive.
  *
+ * @param location names the store for operators
  * @param isConfigured whether the setting {@code archive} names the store, so that all tables are
  *     archived. Otherwise this is the default archive of {@code stator start}.
  * @param settleLagMillis how far a leader's settled time stays behind its clock
@@ -17,6 +18,7 @@ import java.util.UUID;
  */
 public record ArchiveAccess(
         UUID cluster,
+        String location,
         ObjectStore store,
         BlockSeal seal,
         boolean isConfigured,

@@ -26,25 +26,31 @@ import java.util.UUID;
  */
 public final class ProcessArchive {
     /** The directory of the default archive, within the data directory. */
-    public static final String DEFAULT_DIRECTORY = "archive";
+    private static final String DEFAULT_DIRECTORY = "archive";
 
     private static final String UPLOAD_PROPERTY = "stator.archiveUploadMillis";
     private static final String SETTLE_PROPERTY = "stator.archiveSettleMillis";
     private static final long NODE_UPLOAD_MILLIS = 30_000;
     private static final long NODE_SETTLE_MILLIS = 60_000;
     private static final long EMBEDDED_UPLOAD_MILLIS = 5_000;
-    private static final long DEFAULT_SIZE_BYTES = 4L << 30;
+    private static final long DEFAULT_SIZE_BYTES = 10L << 30;
     private static final int MIB_SHIFT = 20;
 
     private final ArchiveSettings settings;
+    private final String location;
     private final BlockSeal seal;
     private final CountingObjectStore store;
     private final boolean isEmbedded;
     private final long sizeBytesMax;
 
     private ProcessArchive(
-            ArchiveSettings settings, ObjectStore store, boolean isEmbedded, long sizeBytesMax) {
+            ArchiveSettings settings,
+            String location,
+            ObjectStore store,
+            boolean isEmbedded,
+            long sizeBytesMax) {
         this.settings = settings;
+        this.location = location;
         this.seal =
                 settings.keyFile()
                         .map(file -> new BlockSeal(ArchiveKeyFile.read(file)))
@@ -58,7 +64,7 @@ public final class ProcessArchive {
     public static Optional<ProcessArchive> ofNode(ArchiveSettings settings) throws StartException {
         return settings.location().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ProcessArchive(settings, open(settings), false, Long.MAX_VALUE));
+                : Optional.of(configured(settings, false));
     }
 
     /**
@@ -68,18 +74,32 @@ public final class ProcessArchive {
             ArchiveSettings settings, DataLocation data, MemoryBudget memory)
             throws StartException {
         if (settings.location().isPresent()) {
-            return new ProcessArchive(settings, open(settings), true, Long.MAX_VALUE);
+            return configured(settings, true);
         }
         OptionalLong given = bytes(settings.sizeMib());
         if (data instanceof DataLocation.Directory(Path path)) {
             long bytes = given.orElse(DEFAULT_SIZE_BYTES);
             ObjectStore files = new DirectoryObjectStore(path.resolve(DEFAULT_DIRECTORY));
             return new ProcessArchive(
-                    settings, BoundedObjectStore.onDisk(files, bytes, path), true, bytes);
+                    settings,
+                    path.resolve(DEFAULT_DIRECTORY).toString(),
+                    BoundedObjectStore.onDisk(files, bytes, path),
+                    true,
+                    bytes);
         }
         long bytes = given.orElse(memory.archiveBytes());
         return new ProcessArchive(
-                settings, BoundedObjectStore.inMemory(new MemoryObjectStore(), bytes), true, bytes);
+                settings,
+                "in memory",
+                BoundedObjectStore.inMemory(new MemoryObjectStore(), bytes),
+                true,
+                bytes);
+    }
+
+    private static ProcessArchive configured(ArchiveSettings settings, boolean isEmbedded)
+            throws StartException {
+        String location = settings.location().orElseThrow().toString();
+        return new ProcessArchive(settings, location, open(settings), isEmbedded, Long.MAX_VALUE);
     }
 
     private static ObjectStore open(ArchiveSettings settings) throws StartException {
@@ -107,6 +127,7 @@ public final class ProcessArchive {
     public ArchiveAccess accessOf(UUID cluster) {
         return new ArchiveAccess(
                 cluster,
+                location,
                 store,
                 seal,
                 settings.location().isPresent(),

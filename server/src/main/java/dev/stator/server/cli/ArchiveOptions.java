@@ -42,7 +42,7 @@ final class ArchiveOptions {
     private final OptionSpec size =
             mib(
                     "--archive-size",
-                    "Without --archive: shorten the restore windows when the archive exceeds this many MiB. Default: 4096 on disk.");
+                    "Without --archive: shorten the restore windows when the archive exceeds this many MiB. Default: 10240 on disk.");
 
     private static OptionSpec mib(String name, String description) {
         return OptionSpec.builder(name)

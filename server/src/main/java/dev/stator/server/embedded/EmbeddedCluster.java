@@ -16,6 +16,7 @@ import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.monitoring.ArchiveMetrics;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
 import dev.stator.server.monitoring.ProcessMetrics;
@@ -202,6 +203,7 @@ public final class EmbeddedCluster implements RunningServer {
     private void addMetrics(MetricSnapshots.Builder all) {
         StoreMetrics.addTo(all, nodes.all(), memory);
         ScrubMetrics.addTo(all, nodes.all());
+        ArchiveMetrics.addTo(all, nodes.all(), archive.counts());
     }
 
     /**

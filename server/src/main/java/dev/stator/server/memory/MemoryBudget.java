@@ -83,7 +83,7 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
 
     /** For what the archivist sorts and merges. One node of a cluster runs it. */
     public long archivistBytes() {
-        return share(heapBytes, 4, 128 * MIB);
+        return share(heapBytes, 4, 64 * MIB);
     }
 
     /** For what the running restores have read and not yet written. */
@@ -93,7 +93,7 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
 
     /** For the objects of the default archive of a process that keeps its data in memory. */
     public long archiveBytes() {
-        return share(heapBytes, 6, 4096 * MIB);
+        return share(heapBytes, 8, 4096 * MIB);
     }
 
     // ---- The heap of each node

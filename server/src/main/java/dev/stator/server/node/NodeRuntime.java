@@ -1,8 +1,10 @@
 package dev.stator.server.node;
 
+import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.FileReport;
@@ -13,6 +15,8 @@ import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ScrubReport;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.server.archive.ArchiveAccess;
+import dev.stator.server.archive.NodeArchive;
 import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.runtime.ControlRunner;
 import dev.stator.server.runtime.EventLoop;
@@ -34,6 +38,10 @@ import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
 import dev.stator.storage.identity.RunHistory;
 import dev.stator.storage.store.PartitionStore;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -48,8 +56,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One node: its shards, WAL and store, MemDS and auto-admin, wired together and to the other nodes
@@ -92,6 +98,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     private final StatusQuery statusQuery;
     private final NodeScrub scrub;
     private final Optional<NodeSpool> spool;
+    private final Optional<NodeArchive> archive;
     private final FileScrub fileScrub;
     private final Optional<FreeSpace> freeSpace;
 
@@ -119,6 +126,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.scrub =
                 new NodeScrub(plan.scrub().sharedBy(plan.shards()), files.evidence(), this::nameOf);
         this.spool = plan.archive().filter(_ -> files.hostReplicas()).map(_ -> openSpool());
+        this.archive = plan.archive().map(this::openArchive);
         List<EventLoop> loops = new ArrayList<>();
         for (int i = 0; i < plan.shards(); i++) {
             EventLoop loop = new EventLoop(threads.apply("shard-" + i), this::fail);
@@ -146,13 +154,28 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                         transport,
                         new EventLoop(threads.apply(CONTROL_LOOP), this::fail),
                         UsageGauge.of(freeSpace, loops),
-                        new OwnReplicas(plan.self(), shards, fileScrub, files::featureLevel));
+                        new OwnReplicas(plan.self(), shards, fileScrub, files::featureLevel),
+                        archive());
         this.statusQuery = new StatusQuery(plan, shards, control, storage, hasReplacedDisk);
     }
 
     private NodeSpool openSpool() {
         return new NodeSpool(
                 plan, files.spoolDirectory(), files.runs().name(), files::featureLevel, shards);
+    }
+
+    private NodeArchive openArchive(ArchiveAccess access) {
+        return new NodeArchive(
+                plan.name(),
+                access,
+                plan.memory().archivistBytes(),
+                orders -> spool.ifPresent(own -> own.obey(orders)),
+                () -> spool.map(NodeSpool::report).orElse(ArchiveReport.NONE));
+    }
+
+    /** Returns the node's part in the archive. Any thread may ask it for its report and status. */
+    public Optional<ArchivePort> archive() {
+        return archive.map(port -> port);
     }
 
     private ShardSetup shardSetup(int index) {
@@ -532,6 +555,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         storage.stopWaitingForRoom();
         shards.forEach(ShardRunner::close);
         control.close();
+        archive.ifPresent(NodeArchive::close);
         fileScrub.close();
         storage.close();
         spool.ifPresent(NodeSpool::close);

@@ -30,6 +30,7 @@ import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
+import dev.stator.server.monitoring.ArchiveMetrics;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
 import dev.stator.server.monitoring.ProcessMetrics;
@@ -292,6 +293,9 @@ final class NodeProcess implements RunningServer {
                                 all.metricSnapshot(ProcessMetrics.roles(config.self()));
                                 StoreMetrics.addTo(all, List.of(runtime), memory);
                                 ScrubMetrics.addTo(all, List.of(runtime));
+                                archive.ifPresent(opened ->
+                                        ArchiveMetrics.addTo(
+                                                all, List.of(runtime), opened.counts()));
                                 RpcMetrics.addTo(all, rpc, security.tls(), clocks);
                             });
             parts.push(endpoint);

@@ -3,6 +3,7 @@ package dev.stator.server.runtime;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
+import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;
@@ -49,7 +50,8 @@ public final class ControlRunner implements EventLoop.Owner {
             Transport transport,
             EventLoop loop,
             UsageGauge usage,
-            OwnReplicas replicas) {
+            OwnReplicas replicas,
+            Optional<ArchivePort> archive) {
         this.loop = loop;
         this.usage = usage;
         this.incomingBytesMax = plan.memory().controlIncomingBytes();
@@ -58,7 +60,7 @@ public final class ControlRunner implements EventLoop.Owner {
                 new MemDs(
                         Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
         memDs.become(plan.founders());
-        this.jobs = plan.archive().map(archive -> new JobRunner(plan, archive, this::jobsFailed));
+        this.jobs = plan.archive().map(access -> new JobRunner(plan, access, this::jobsFailed));
         this.admin =
                 new AutoAdmin(
                         Address.admin(plan.self()),
@@ -74,8 +76,9 @@ public final class ControlRunner implements EventLoop.Owner {
                                 plan.shardsOfEachTable(),
                                 jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
                                 plan.archive()
-                                        .filter(archive -> archive.settleLagMillis() == 0)
-                                        .isPresent()));
+                                        .filter(access -> access.settleLagMillis() == 0)
+                                        .isPresent(),
+                                archive));
     }
 
     /** Fails the loop, and with it the node. */
@@ -92,7 +95,8 @@ public final class ControlRunner implements EventLoop.Owner {
             OwnReplicas replicas,
             int shardsOfEachTable,
             JobWorker jobWorker,
-            boolean settlesAtOnce)
+            boolean settlesAtOnce,
+            Optional<ArchivePort> archive)
             implements AdminHost {
         @Override
         public NodeUsage usage() {

@@ -48,7 +48,7 @@ class ArchiveSettingsTest {
                 "archive: s3://bucket/../b|not a prefix",
                 "archiveEndpoint: localhost:9000|not a URL",
                 "archiveEndpoint: http://a:b@localhost|must hold no credentials",
-                "archiveEndpoint: http://localhost|needs an archive of the form s3://",
+                "{archive: a, archiveEndpoint: http://localhost}|needs an archive of the form s3://",
                 "archiveSpool: 1|not a number of MiB from 16",
                 "archiveSize: 1g|not a number of MiB",
                 "{archive: a, archiveSize: 64}|default archive only",

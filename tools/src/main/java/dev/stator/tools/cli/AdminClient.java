@@ -7,6 +7,7 @@ import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
 import dev.stator.tools.report.NodePage;
 import dev.stator.tools.report.ScrubTable;
+
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
@@ -118,6 +119,19 @@ record AdminClient(WaitingClient client) {
         }
     }
 
+    private void addArchive(Health health) throws IOException, InterruptedException {
+        try {
+            health.addArchive(ask("DescribeArchive", "{}"));
+        } catch (RefusedCallException e) {
+            // A cluster of an earlier version has no archive.
+            String refusal = String.valueOf(e.getMessage());
+            if (!refusal.contains("UnknownOperation")
+                    && !refusal.contains("not available before")) {
+                throw e;
+            }
+        }
+    }
+
     Health health() throws IOException, InterruptedException {
         try {
             Health health = Health.of(NodePage.of(ask("ListNodes", "{}")));
@@ -128,6 +142,7 @@ record AdminClient(WaitingClient client) {
                 after = page.last();
             }
             addScrubs(health);
+            addArchive(health);
             return health;
         } catch (NoQuorumException e) {
             return Health.withoutQuorum(NodePage.of(nodesAsHeard().orElse("{}")));

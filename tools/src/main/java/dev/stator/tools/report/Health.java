@@ -2,6 +2,11 @@ package dev.stator.tools.report;
 
 import dev.stator.tools.json.Json;
 import dev.stator.tools.report.Problem.Kind;
+
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
 import java.io.StringWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -13,14 +18,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * Sums up the answers of ListNodes and ListGroups. A cluster is healthy where every partition has a
  * leader and three whole replicas that keep up with it; the system group counts as a partition. The
- * scrub must have no open finding, and must not be overdue.
+ * scrub must have no open finding, and must not be overdue. An archive must have no open finding,
+ * and must keep up.
  */
 public final class Health {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -42,6 +45,8 @@ public final class Health {
 
     /** Whether the cluster has a scrub. */
     private boolean isScrubbed;
+
+    private Optional<ArchiveHealth> archive = Optional.empty();
 
     private record Cause(Kind kind, String node) {}
 
@@ -149,6 +154,13 @@ public final class Health {
         }
     }
 
+    /** Adds the answer of DescribeArchive. */
+    public void addArchive(String answer) {
+        ArchiveHealth told = new ArchiveHealth(answer);
+        archive = Optional.of(told);
+        told.problems().forEach(each -> problems.put(new Cause(each.kind(), each.node()), each));
+    }
+
     /** Returns the end of a healthy cluster's line; empty before the scrub has anything to say. */
     private String scrub() {
         if (oldestSeconds.isEmpty() && findings == 0) {
@@ -209,7 +221,7 @@ public final class Health {
                                     : "; no answer from "
                                             + String.join(", ", unanswering)
                                             + ", which no partition needs",
-                            scrub());
+                            scrub() + archive.map(ArchiveHealth::summary).orElse(""));
         }
         String head =
                 status() == Status.UNKNOWN
@@ -232,6 +244,9 @@ public final class Health {
             if (isScrubbed) {
                 out.writeNumberProperty("ScrubFindings", findings);
             }
+            archive.map(ArchiveHealth::lagSeconds)
+                    .orElse(OptionalLong.empty())
+                    .ifPresent(seconds -> out.writeNumberProperty("ArchiveLagSeconds", seconds));
             out.writeArrayPropertyStart("Problems");
             problems.values().forEach(problem -> problem.write(out));
             out.writeEndArray();

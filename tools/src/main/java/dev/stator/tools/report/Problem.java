@@ -1,10 +1,11 @@
 package dev.stator.tools.report;
 
+import tools.jackson.core.JsonGenerator;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import tools.jackson.core.JsonGenerator;
 
 /** One thing that is wrong with a cluster, and the partitions that it concerns. */
 final class Problem {
@@ -28,6 +29,10 @@ final class Problem {
         INCOMPLETE("node %s waits for items"),
         BEHIND("node %s is behind the leader"),
         ABSENT("node %s has no vote while a log replica stands in for it"),
+        ARCHIVE_FINDING("the archive has a gap that no base has ended yet"),
+        ARCHIVIST_FAILS("the archivist fails"),
+        UPLOAD_FAILS("node %s cannot upload to the archive"),
+        ARCHIVE_BEHIND("the archive is more than 5 minutes behind"),
         SCRUB_OVERDUE("not verified by the scrub for two periods"),
         UNKNOWN(
                 "node %s cannot be checked: it or the leader is below feature level 9, or was not asked in time");
@@ -58,6 +63,10 @@ final class Problem {
 
     Kind kind() {
         return kind;
+    }
+
+    String node() {
+        return node;
     }
 
     void add(GroupPage.Group group) {

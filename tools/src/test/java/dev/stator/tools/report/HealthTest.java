@@ -2,10 +2,11 @@ package dev.stator.tools.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 
 /** In the texts, ' stands for ". */
 class HealthTest {
@@ -79,6 +80,41 @@ class HealthTest {
                         "  node b lacks replicas that it should have: 1 partition (table songs; group 4)",
                         "  node c waits for items: 1 partition (table songs; group 3)",
                         "  node c is behind the leader: 1 partition (table songs; group 2)");
+    }
+
+    @Test
+    void anArchiveThatKeepsUpIsNamedWithItsNewEpoch() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        health.addArchive(
+                json(
+                        """
+                        {'Now':'2026-01-01T12:00:00Z','EpochBegan':'2026-01-01T11:00:00Z','EpochCause':'copies',
+                         'Tables':[{'Latest':'x','LagSeconds':30},{'Table':'new'}],'Findings':[{'Open':false}]}\
+                        """));
+        assertThat(health.forPeople())
+                .startsWith("healthy")
+                .contains("archive: restorable up to 30", "new epoch at 2026-01-01T11:00:00Z");
+        assertThat(health.asJson()).contains(json("'ArchiveLagSeconds':30"));
+    }
+
+    @Test
+    void eachFaultOfTheArchiveIsAProblem() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        health.addArchive(
+                json(
+                        """
+                        {'Error':'refused','Tables':[{'Latest':'x','LagSeconds':301}],
+                         'Nodes':[{'Node':'a'},{'Node':'b','Error':'timed out'}],
+                         'Findings':[{'Open':true,'Detail':'x is missing'}]}\
+                        """));
+        assertThat(health.forPeople())
+                .containsSubsequence(
+                        "unhealthy",
+                        "no base has ended yet: x is missing",
+                        "the archivist fails: refused",
+                        "node b cannot upload to the archive: timed out",
+                        "more than 5 minutes behind")
+                .doesNotContain("node a");
     }
 
     @Test

@@ -1,0 +1,130 @@
+package dev.stator.server.archive;
+
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.storage.archive.fold.Archivist;
+import dev.stator.storage.archive.fold.ArchivistOptions;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs the archivist on a thread of its own while this node's auto-admin has an assignment for it.
+ * A bug in the archivist does not stop the node, because it would then stop each successor too. It
+ * is reported, and a new archivist begins from the latest manifest.
+ */
+final class ArchivistRunner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ArchivistRunner.class);
+
+    private static final long IDLE_MILLIS = 1_000;
+    private static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A hole waits for so many uploads of the other replicas. */
+    private static final int HOLE_UPLOADS = 4;
+
+    private static final long HOLE_MILLIS_MIN = 15_000;
+
+    private final ArchiveAccess access;
+    private final ArchivistOptions options;
+    private final StepThread thread;
+    private volatile @Nullable ArchiveAssignment assignment;
+    private volatile Optional<ArchiveStatus> status = Optional.empty();
+
+    /** Auto-admin's thread owns this. */
+    private boolean isStarted;
+
+    // The archivist's thread owns these.
+    private @Nullable Archivist archivist;
+    private long restartAtNanos = System.nanoTime();
+    private String lastError = "";
+
+    ArchivistRunner(String node, ArchiveAccess access, long memoryBytes) {
+        this.access = access;
+        long holeMillis = Math.max(HOLE_MILLIS_MIN, HOLE_UPLOADS * access.uploadPeriodMillis());
+        this.options =
+                ArchivistOptions.of(memoryBytes)
+                        .withHoleWait(TimeUnit.MILLISECONDS.toMicros(holeMillis))
+                        .withSizeBound(access.sizeBytesMax());
+        this.thread = new StepThread(node + "-archivist", this::step, this::report);
+    }
+
+    void assign(ArchiveAssignment next) {
+        assignment = next;
+        if (!isStarted) {
+            isStarted = true;
+            thread.start();
+        }
+        thread.wake();
+    }
+
+    void dismiss() {
+        assignment = null;
+        thread.wake();
+    }
+
+    /** Returns the last status, if it answers the present claim. */
+    Optional<ArchiveStatus> status() {
+        ArchiveAssignment present = assignment;
+        return status.filter(told -> present != null && told.token() == present.claim().token());
+    }
+
+    private long step() {
+        ArchiveAssignment present = assignment;
+        if (present == null) {
+            archivist = null;
+            status = Optional.empty();
+            return Long.MAX_VALUE;
+        }
+        if (System.nanoTime() - restartAtNanos < 0) {
+            return IDLE_MILLIS;
+        }
+        try {
+            if (archivist == null) {
+                archivist = new Archivist(access.store(), access.seal(), access.cluster().toString(), options);
+            }
+            long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+            boolean hasMore = archivist.step(present, nowMicros);
+            publish(archivist.status());
+            return hasMore ? 0 : IDLE_MILLIS;
+        } catch (RuntimeException e) {
+            archivist = null;
+            restartAtNanos = System.nanoTime() + RESTART_NANOS;
+            report(e);
+            return IDLE_MILLIS;
+        }
+    }
+
+    private void publish(ArchiveStatus told) {
+        if (lastError.isEmpty() && !told.lastError().isEmpty()) {
+            LOG.warn("the archivist fails: {}", told.lastError());
+        } else if (!lastError.isEmpty() && told.lastError().isEmpty()) {
+            LOG.warn("the archivist works again");
+        }
+        lastError = told.lastError();
+        status = Optional.of(told);
+    }
+
+    private void report(Throwable cause) {
+        LOG.error("the archivist has stopped: {}", cause, cause);
+        ArchiveAssignment present = assignment;
+        if (present != null) {
+            ArchiveAssignment.Claim claim = present.claim();
+            status =
+                    Optional.of(
+                            ArchiveStatus.without(
+                                    claim.epoch(),
+                                    claim.token(),
+                                    ArchiveStatus.State.OPENING,
+                                    cause.toString()));
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

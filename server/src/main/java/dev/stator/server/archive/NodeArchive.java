@@ -1,0 +1,81 @@
+package dev.stator.server.archive;
+
+import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveStatus;
+
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Connects auto-admin to the spool and the archivist of its node. */
+public final class NodeArchive implements ArchivePort, AutoCloseable {
+    private final ArchiveAccess access;
+    private final Consumer<ArchiveOrders> orders;
+    private final Supplier<ArchiveReport> reports;
+    private final ArchivistRunner archivist;
+
+    /**
+     * @param orders passes orders to the node's spool
+     * @param reports returns the spool's state, on any thread
+     */
+    public NodeArchive(
+            String node,
+            ArchiveAccess access,
+            long archivistBytes,
+            Consumer<ArchiveOrders> orders,
+            Supplier<ArchiveReport> reports) {
+        this.access = access;
+        this.orders = orders;
+        this.reports = reports;
+        this.archivist = new ArchivistRunner(node, access, archivistBytes);
+    }
+
+    @Override
+    public boolean archivesAll() {
+        return access.isConfigured();
+    }
+
+    @Override
+    public String location() {
+        return access.location();
+    }
+
+    @Override
+    public void obey(ArchiveOrders given) {
+        orders.accept(given);
+    }
+
+    @Override
+    public ArchiveReport report() {
+        return reports.get();
+    }
+
+    @Override
+    public long newToken() {
+        return new SecureRandom().nextLong();
+    }
+
+    @Override
+    public void assign(ArchiveAssignment assignment) {
+        archivist.assign(assignment);
+    }
+
+    @Override
+    public void dismiss() {
+        archivist.dismiss();
+    }
+
+    @Override
+    public Optional<ArchiveStatus> status() {
+        return archivist.status();
+    }
+
+    @Override
+    public void close() {
+        archivist.close();
+    }
+}

@@ -1,0 +1,79 @@
+package dev.stator.tools.report;
+
+import dev.stator.tools.json.Json;
+import dev.stator.tools.report.Problem.Kind;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** What the answer of DescribeArchive means for the health of a cluster. */
+final class ArchiveHealth {
+    /** The latest restorable time is promised to be no older. */
+    private static final long LAG_SECONDS_MAX = 300;
+
+    /** For so long a new epoch is named in the healthy line. */
+    private static final Duration EPOCH_IS_NEWS = Duration.ofDays(1);
+
+    private final Json archive;
+
+    ArchiveHealth(String answer) {
+        archive = Json.parse(answer);
+    }
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        List<Json> open =
+                archive.member("Findings").list().stream()
+                        .filter(finding -> ScrubbedGroup.isTrue(finding, "Open"))
+                        .toList();
+        if (!open.isEmpty()) {
+            String more = open.size() > 1 ? ", and " + (open.size() - 1) + " more" : "";
+            problems.add(
+                    new Problem(Kind.ARCHIVE_FINDING, "", text(open.getFirst(), "Detail") + more));
+        }
+        if (!text(archive, "Error").isEmpty()) {
+            problems.add(new Problem(Kind.ARCHIVIST_FAILS, "", text(archive, "Error")));
+        }
+        for (Json node : archive.member("Nodes").list()) {
+            if (!text(node, "Error").isEmpty()) {
+                problems.add(
+                        new Problem(Kind.UPLOAD_FAILS, text(node, "Node"), text(node, "Error")));
+            }
+        }
+        if (lagSeconds().orElse(0) > LAG_SECONDS_MAX) {
+            problems.add(new Problem(Kind.ARCHIVE_BEHIND, "", lag()));
+        }
+        return problems;
+    }
+
+    /** Returns the age of the oldest latest restorable time; empty while no table has a window. */
+    OptionalLong lagSeconds() {
+        return archive.member("Tables").list().stream()
+                .filter(table -> !text(table, "Latest").isEmpty())
+                .mapToLong(table -> ScrubbedGroup.number(table, "LagSeconds"))
+                .max();
+    }
+
+    /** Returns the end of a healthy cluster's line. */
+    String summary() {
+        String summary = lagSeconds().isEmpty() ? "" : "; archive: " + lag();
+        if (text(archive, "EpochCause").isEmpty()) {
+            return summary;
+        }
+        Instant began = Instant.parse(text(archive, "EpochBegan"));
+        return began.plus(EPOCH_IS_NEWS).isBefore(Instant.parse(text(archive, "Now")))
+                ? summary
+                : summary + "; the archive began a new epoch at " + began;
+    }
+
+    private String lag() {
+        return "restorable up to %s ago".formatted(ScrubbedGroup.age(lagSeconds().orElseThrow()));
+    }
+
+    private static String text(Json object, String member) {
+        return object.member(member).text();
+    }
+}
