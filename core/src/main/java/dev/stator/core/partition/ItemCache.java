@@ -34,6 +34,16 @@ public final class ItemCache {
      */
     private static final int CHANCES_MAX = 32;
 
+    /**
+     * A full cache takes one of so many items that are read. An item that is read often soon gets
+     * in, and reads of a large table do not replace the whole cache for nothing. A prime, so that
+     * clients that read a few items in turn do not meet it with the same one.
+     */
+    static final int ADMITTED_EVERY = 11;
+
+    /** The cache is full if less than this part of it is free. */
+    private static final int FULL_MARGIN_PART = 16;
+
     private final long bytesMax;
     private final Map<Bytes, Image> images = new HashMap<>();
 
@@ -44,6 +54,7 @@ public final class ItemCache {
     final ArraySlots arrays = new ArraySlots();
 
     private long bytes;
+    private long readsWhileFull;
 
     /** Never iterated. */
     private final Set<Owner> forgotten = new HashSet<>();
@@ -134,12 +145,19 @@ public final class ItemCache {
 
     /** The store, which has applied the log up to this LSN, was read. */
     void loaded(Owner owner, long lsn, Bytes key, @Nullable StoreValue value) {
+        if (isFull() && ++readsWhileFull % ADMITTED_EVERY != 0) {
+            return;
+        }
         Image known = images.get(key);
         if (known == null
                 || known.inStore()) { // Else it is a child's, and this a late read of its parent.
             put(owner, lsn, key, value);
             trim();
         }
+    }
+
+    private boolean isFull() {
+        return bytes > bytesMax - bytesMax / FULL_MARGIN_PART;
     }
 
     private void put(Owner owner, long lsn, Bytes key, @Nullable StoreValue value) {

@@ -2,6 +2,7 @@ package dev.stator.core.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.model.Bytes;
 import java.util.stream.IntStream;
@@ -61,6 +62,26 @@ class ItemCacheTest {
         assertThat(knows(cache, 1)).isTrue();
         assertThat(knows(cache, 2)).isFalse();
         assertThat(knows(cache, 3)).isTrue();
+    }
+
+    @Test
+    void aFullCacheTakesFewOfTheItemsThatAreReadOnceAndThoseThatAreReadOften() {
+        ItemCache cache = new ItemCache(100 * VALUE_BYTES);
+        replica.appliedLsn = 1;
+        for (int i = 1; i <= 120; i++) {
+            load(cache, i);
+        }
+        assertThat(IntStream.rangeClosed(1, 50)).allMatch(number -> knows(cache, number));
+        assertThat(IntStream.rangeClosed(101, 120).filter(number -> knows(cache, number)))
+                .hasSizeBetween(1, 2);
+        for (int i = 0; i < ItemCache.ADMITTED_EVERY; i++) {
+            load(cache, 121);
+        }
+        assertThat(knows(cache, 121)).isTrue();
+    }
+
+    private void load(ItemCache cache, int number) {
+        cache.loaded(replica, 1, Bytes.wrap(key(number)), StoreValue.of(new byte[VALUE_BYTES]));
     }
 
     @Test
