@@ -44,13 +44,11 @@ final class Expiry {
 
     /**
      * For how many times as long as a round took no other one begins on a busy shard, so that most
-     * of the time is the clients'. With fewer calls the pause shrinks by their square.
+     * of the time is the clients'. With less load the pause shrinks by its square.
      */
     static final int PAUSES = 150;
 
     private static final int PAUSES_MIN = 3;
-
-    static final long BUSY_CALLS_PER_SECOND = 2_000;
 
     /** For each such time that items are late, as much of the time again: a table must keep up. */
     static final long LATE_SECONDS = TimeUnit.MINUTES.toSeconds(30);
@@ -431,7 +429,7 @@ final class Expiry {
             long tookMillis = Math.clamp(nowMillis - beganMillis, 0, ROUND_MILLIS_MAX);
             long lateSeconds =
                     TimeUnit.MILLISECONDS.toSeconds(nowMillis) - due.getFirst().seconds();
-            double busy = Math.min(1, (double) host.callsPerSecond() / BUSY_CALLS_PER_SECOND);
+            double busy = host.load();
             double pauses = Math.max(PAUSES_MIN, PAUSES * busy * busy);
             return (long) (TimeUnit.MILLISECONDS.toNanos(tookMillis) * pauses)
                     / (1 + Math.max(0, lateSeconds) / LATE_SECONDS);

@@ -123,8 +123,8 @@ public interface PartitionHost {
     /** The partition has taken a request for a key, or an entry of its index. */
     default void accessed(PlacementKey key, boolean writes) {}
 
-    /** How many calls a second all partitions of the shard have taken lately. */
-    default long callsPerSecond() {
+    /** How busy the calls to all its partitions keep the shard, from 0 to 1. */
+    default double load() {
         return 0;
     }
 

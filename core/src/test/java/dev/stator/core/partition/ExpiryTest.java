@@ -172,7 +172,7 @@ class ExpiryTest {
         for (int i = 0; i < 10 * Expiry.DELETES_MAX; i++) {
             leader.call(put("old" + i, nowSeconds() - 5));
         }
-        host.callsPerSecond = Expiry.BUSY_CALLS_PER_SECOND / 10;
+        host.load = 0.1;
         run(3, 10);
         assertThat(rows()).as("only the state of the search is left").isEqualTo(1);
     }
@@ -185,7 +185,7 @@ class ExpiryTest {
         for (int i = 0; i < rounds * Expiry.DELETES_MAX; i++) {
             leader.call(put("old" + i, nowSeconds() - 5));
         }
-        host.callsPerSecond = Expiry.BUSY_CALLS_PER_SECOND;
+        host.load = 1;
         long rowsBefore = rows();
         run(3, 10);
         assertThat(rowsBefore - rows()).isBetween(2L * Expiry.DELETES_MAX, 4L * Expiry.DELETES_MAX);
@@ -404,7 +404,7 @@ class ExpiryTest {
         for (int i = 0; i < 10 * Expiry.DELETES_MAX; i++) {
             leader.call(put("old" + i, expiredSeconds));
         }
-        host.callsPerSecond = Expiry.BUSY_CALLS_PER_SECOND;
+        host.load = 1;
         run(3, 10);
         assertThat(leader.partition.expiredItems())
                 .isEqualTo(new ExpiredItems(rows() - 1, expiredSeconds));

@@ -34,7 +34,7 @@ final class ScriptedHost implements PartitionHost {
     boolean serves;
     boolean servesEventually = true;
     Optional<NodeId> leader = Optional.empty();
-    long callsPerSecond;
+    double load;
     long wallClockMillis = 1_000;
     long maySettleMicros;
     boolean callersHaveGivenUp;
@@ -168,8 +168,8 @@ final class ScriptedHost implements PartitionHost {
     }
 
     @Override
-    public long callsPerSecond() {
-        return callsPerSecond;
+    public double load() {
+        return load;
     }
 
     @Override

@@ -479,8 +479,8 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
-    public long callsPerSecond() {
-        return shard.calls().perSecond(shard.nowNanos());
+    public double load() {
+        return shard.calls().load(shard.nowNanos());
     }
 
     @Override

@@ -21,6 +21,9 @@ record Schedule(ScrubLimits limits) {
     /** A pass takes this part of the highest rate, unless it is wanted or late. */
     static final int GENTLE_PART = 8;
 
+    /** The same while clients keep the shard busy. */
+    static final int YIELDING_PART = 32;
+
     /** With a shorter period a partition would be overdue after any pause. */
     private static final long GRACE_MILLIS_MIN = TimeUnit.MINUTES.toMillis(1);
 
@@ -65,7 +68,7 @@ record Schedule(ScrubLimits limits) {
     /**
      * Returns the rate of a running pass. It is late once its partition is a quarter period behind.
      */
-    long bytesPerSecond(ScrubState state, long nowMillis) {
+    long bytesPerSecond(ScrubState state, long nowMillis, boolean shardIsBusy) {
         long period = limits.periodMillis();
         ScrubPass pass = state.running().orElseThrow();
         boolean isLate =
@@ -73,6 +76,6 @@ record Schedule(ScrubLimits limits) {
                         || nowMillis - pass.beganMillis() > period / 4;
         return pass.isWanted() || isLate
                 ? limits.bytesPerSecond()
-                : Math.ceilDiv(limits.bytesPerSecond(), GENTLE_PART);
+                : Math.ceilDiv(limits.bytesPerSecond(), shardIsBusy ? YIELDING_PART : GENTLE_PART);
     }
 }

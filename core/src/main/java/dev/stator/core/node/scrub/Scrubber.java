@@ -132,7 +132,9 @@ public final class Scrubber {
             long rate =
                     schedule()
                             .bytesPerSecond(
-                                    pass.progress().state(), shard.port().wallClockMillis());
+                                    pass.progress().state(),
+                                    shard.port().wallClockMillis(),
+                                    shard.calls().load(shard.nowNanos()) >= 1);
             nextStepNanos = stepBeganNanos + bytes * SECOND_NANOS / rate;
             pass.checkClaims();
             beginStep();

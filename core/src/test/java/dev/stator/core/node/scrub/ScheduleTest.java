@@ -39,6 +39,15 @@ class ScheduleTest {
     }
 
     @Test
+    void aPassGivesWayToClientsUntilItIsLate() {
+        long highest = ScrubLimits.DEFAULT.bytesPerSecond();
+        ScrubState begun = ScrubState.NONE.begin(NOW, false);
+        assertThat(schedule.bytesPerSecond(begun, NOW + HOUR, false)).isEqualTo(highest / 8);
+        assertThat(schedule.bytesPerSecond(begun, NOW + HOUR, true)).isEqualTo(highest / 32);
+        assertThat(schedule.bytesPerSecond(begun, NOW + 7 * HOUR, true)).isEqualTo(highest);
+    }
+
+    @Test
     void aSmallPartOfATableListsOneSegmentOfAnIndexInEachPass() {
         assertThat(IndexComparison.segment(KeyRange.segment(3, 8), 5)).isEqualTo(KeyRange.ALL);
         assertThat(IndexComparison.segment(KeyRange.segment(3, 33), 5))
