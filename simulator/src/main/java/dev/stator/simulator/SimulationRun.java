@@ -87,6 +87,7 @@ public final class SimulationRun {
     private final Optional<LargeCluster> large;
     private final Optional<RollingUpgrade> upgrade;
     private final Optional<ScrubbedHistory> scrub;
+    private final Optional<ArchivedHistory> archive;
 
     /** The feature level that the cluster begins at. */
     private final int firstLevel;
@@ -156,6 +157,17 @@ public final class SimulationRun {
         this.large =
                 options.size().map(size -> new LargeCluster(size, cluster, checkers.violations()));
         this.scrub = drawScrub();
+        this.archive = drawArchive();
+    }
+
+    private Optional<ArchivedHistory> drawArchive() {
+        boolean isArchived =
+                options.bug() == PlantedBug.NONE
+                        ? ArchivedHistory.isArchived(seed) && large.isEmpty()
+                        : options.bug().needsArchive();
+        return isArchived
+                ? Optional.of(new ArchivedHistory(cluster, checkers, workload, swarm))
+                : Optional.empty();
     }
 
     private Optional<ScrubbedHistory> drawScrub() {
@@ -222,11 +234,13 @@ public final class SimulationRun {
             large.ifPresent(LargeCluster::loseNode);
         }
         nemesis.start(bulkGroups());
+        archive.ifPresent(ArchivedHistory::start);
         upgrade.ifPresent(RollingUpgrade::start);
         simulation.runFor(options.faultSeconds() * SECOND);
 
         simulation.note("faults stop");
         nemesis.stop();
+        archive.ifPresent(ArchivedHistory::stopFaults);
         upgrade.ifPresent(RollingUpgrade::finish);
 
         checkers.progress().calm();
@@ -298,6 +312,13 @@ public final class SimulationRun {
         return groups.stream().map(cluster::present).toList();
     }
 
+    /** Returns whether the group holds items, and not the entries of a global index. */
+    private boolean isOfTable(ReplicaDescriptor group) {
+        return group.group().equals(GroupId.SYSTEM)
+                || workload.allTables().stream()
+                        .anyMatch(table -> table.descriptor().id().value() == group.tableId());
+    }
+
     private List<GroupId> bulkGroups() {
         List<GroupId> groups = new ArrayList<>();
         for (SimulatedTable table : workload.bulkTables()) {
@@ -322,6 +343,7 @@ public final class SimulationRun {
                 () -> PreparedItemsChecker.held(cluster, groups()).isEmpty(), ENDING_NANOS_MAX);
         workload.expiring().ifPresent(ExpiringTable::awaitExpiries);
         readStreams(reader);
+        archive.ifPresent(ArchivedHistory::restoreLast);
         PreparedItemsChecker.held(cluster, groups())
                 .ifPresent(held -> checkers.violations().add("prepared items", held));
         awaitBesideMoves(
@@ -331,6 +353,12 @@ public final class SimulationRun {
         }
         if (scrub.isPresent()) {
             scrub.get().healWrongRow(groups());
+            awaitBesideMoves(
+                    () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(),
+                    QUIET_NANOS_MAX);
+        }
+        if (archive.isPresent()) {
+            archive.get().check(groups().stream().filter(this::isOfTable).toList());
             awaitBesideMoves(
                     () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(),
                     QUIET_NANOS_MAX);
@@ -431,6 +459,7 @@ public final class SimulationRun {
                     "expiry     %d items deleted after their time"
                             .formatted(checkers.expiries().expiredItems()));
         }
+        archive.ifPresent(archived -> summary.add(archived.summary()));
         if (streamed) {
             summary.add("streams    %d records read".formatted(checkers.streams().records()));
         }

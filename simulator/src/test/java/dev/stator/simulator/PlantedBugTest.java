@@ -72,6 +72,7 @@ class PlantedBugTest {
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(6, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(11, 60));
+        searches.put(PlantedBug.SPOOL_NOT_COMPLETED, new Search(1, 30, List.of(Fault.CRASH)));
         // Some need a turn of events that only some faults bring about.
         searches.put(
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));

@@ -227,6 +227,7 @@ final class Tenure {
                 && tables.isQuiet()
                 && jobs.isQuiet()
                 && splits.isQuiet()
+                && archive.isQuiet()
                 && relocation.isQuiet();
     }
 

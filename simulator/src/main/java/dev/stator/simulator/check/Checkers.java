@@ -1,5 +1,6 @@
 package dev.stator.simulator.check;
 
+import dev.stator.model.table.TableId;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
@@ -41,6 +42,7 @@ public final class Checkers implements ClusterObserver {
     private final ExpiryChecker expiries;
     private final ExpiryOrderChecker expiryOrder;
     private final SerializabilityChecker serializability;
+    private final RestoreChecker restores;
     private final CommittedVersions versions;
     private final Simulation simulation;
     private final Guarantees guarantees;
@@ -61,9 +63,10 @@ public final class Checkers implements ClusterObserver {
         this.expiries = new ExpiryChecker(simulation, violations);
         this.expiryOrder = new ExpiryOrderChecker(expiries);
         this.serializability = new SerializabilityChecker(violations);
+        this.restores = new RestoreChecker(simulation, violations, history);
         this.log =
                 new LogAgreementChecker(
-                        violations, List.of(versions, prefix, indexes, streams, expiries));
+                        violations, List.of(versions, prefix, indexes, streams, expiries), restores::committed);
         this.serving = new ServingLeaderChecker(simulation, guarantees, violations);
         this.roles = new RoleChecker(simulation, violations);
         this.syncedLogs = new SyncedLogChecker(violations);
@@ -139,6 +142,10 @@ public final class Checkers implements ClusterObserver {
 
     public SerializabilityChecker serializability() {
         return serializability;
+    }
+
+    public RestoreChecker restores() {
+        return restores;
     }
 
     /** Tells the checker of transactions which versions of an item were made. */
@@ -235,6 +242,11 @@ public final class Checkers implements ClusterObserver {
     @Override
     public void filled(SimulatedNode node, GroupId group) {
         log.snapshots().filled(node, group);
+    }
+
+    @Override
+    public void loads(TableId table) {
+        log.ignoreItemsOf(table);
     }
 
     @Override

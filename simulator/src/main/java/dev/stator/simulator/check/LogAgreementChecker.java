@@ -1,5 +1,7 @@
 package dev.stator.simulator.check;
 
+import dev.stator.model.table.TableId;
+import java.util.function.Consumer;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StoreBatch;
@@ -30,16 +32,18 @@ public final class LogAgreementChecker {
     private final Violations violations;
     private final SnapshotChecker snapshots;
     private final List<CommittedWrites> listeners;
+    private final Consumer<StoreBatch> entries;
     private final Map<Long, TreeMap<Long, Long>> digests = new TreeMap<>();
     private final Map<Replica, Long> lastLsn = new HashMap<>();
 
     /** Tables that are no clients'. */
-    private final Set<Long> ledgers = new HashSet<>();
+    private final Set<Long> ignored = new HashSet<>();
 
     /** Replicas whose store is void until a snapshot is whole. */
     private final Map<Replica, Boolean> refilling = new HashMap<>();
 
-    LogAgreementChecker(Violations violations, List<CommittedWrites> listeners) {
+    LogAgreementChecker(Violations violations, List<CommittedWrites> listeners, Consumer<StoreBatch> entries) {
+        this.entries = entries;
         this.violations = violations;
         this.listeners = listeners;
         this.snapshots = new SnapshotChecker(violations);
@@ -47,6 +51,11 @@ public final class LogAgreementChecker {
 
     SnapshotChecker snapshots() {
         return snapshots;
+    }
+
+    /** Keeps a table's items from the listeners, since no client has called for them. */
+    void ignoreItemsOf(TableId table) {
+        ignored.add(table.value());
     }
 
     public void applied(NodeId node, StoreBatch batch) {
@@ -85,6 +94,7 @@ public final class LogAgreementChecker {
                         .putIfAbsent(batch.appliedLsn(), digest);
         if (known == null) {
             snapshots.committed(batch);
+            entries.accept(batch);
             if (batch.groupId() != GroupId.SYSTEM.value()) {
                 List<StoreWrite> items = itemsOfTables(batch);
                 for (CommittedWrites listener : listeners) {
@@ -127,9 +137,9 @@ public final class LogAgreementChecker {
         long table = ByteBuffer.wrap(write.key()).getLong();
         if (write instanceof StoreWrite.Put(var _, StoreValue value)
                 && StoredItem.parse(value).item().get(ItemForm.PARTITION_KEY) == null) {
-            ledgers.add(table);
+            ignored.add(table);
         }
-        return !ledgers.contains(table);
+        return !ignored.contains(table);
     }
 
     private static String describe(Replica replica) {

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import java.util.Optional;
 import dev.stator.core.autoadmin.AutoAdmin;
@@ -78,6 +79,16 @@ final class AdminProcess {
         @Override
         public Optional<ArchivePort> archive() {
             return process.archive().map(port -> port);
+        }
+
+        @Override
+        public JobWorker jobWorker() {
+            return process.archive().map(ArchiveProcess::jobWorker).orElse(JobWorker.NONE);
+        }
+
+        @Override
+        public boolean settlesAtOnce() {
+            return process.node().cluster().archive().filter(given -> given.settleLagMillis() == 0).isPresent();
         }
 
         /** Some machines are full, nearly full or busy, by their identities. */

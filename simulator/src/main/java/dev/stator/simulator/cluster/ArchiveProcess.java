@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
@@ -7,23 +8,31 @@ import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
 
 /** The threads of one run of a node that use the archive, as its auto-admin sees them. */
 final class ArchiveProcess implements ArchivePort {
     private final NodeProcess process;
     private final SimulatedArchive archive;
     private final SplittableRandom random;
-    private @Nullable ArchiveAssignment assignment;
-    private Optional<ArchiveStatus> status = Optional.empty();
+    private final ArchivistProcess archivist;
+    private final JobProcess jobs;
 
     ArchiveProcess(NodeProcess process, SimulatedArchive archive) {
         this.process = process;
         this.archive = archive;
         this.random = process.node().simulation().split();
+        this.archivist = new ArchivistProcess(process, archive);
+        this.jobs = new JobProcess(process, archive);
     }
 
-    void start() {}
+    void start() {
+        archivist.start();
+        jobs.start();
+    }
+
+    JobWorker jobWorker() {
+        return jobs.worker();
+    }
 
     @Override
     public boolean archivesAll() {
@@ -52,16 +61,16 @@ final class ArchiveProcess implements ArchivePort {
 
     @Override
     public void assign(ArchiveAssignment next) {
-        assignment = next;
+        archivist.assign(next);
     }
 
     @Override
     public void dismiss() {
-        assignment = null;
+        archivist.assign(null);
     }
 
     @Override
     public Optional<ArchiveStatus> status() {
-        return status;
+        return archivist.status();
     }
 }

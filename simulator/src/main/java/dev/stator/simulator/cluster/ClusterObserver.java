@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.model.table.TableId;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
@@ -31,6 +32,9 @@ public interface ClusterObserver {
 
     /** The node's store has all of a snapshot, and nothing that follows it. */
     default void filled(SimulatedNode node, GroupId group) {}
+
+    /** A job writes items into the table; no client has called for them. */
+    default void loads(TableId table) {}
 
     /** The node's process has ended, however it came to. */
     void crashed(SimulatedNode node);

@@ -1,5 +1,7 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.model.table.TableId;
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.Operations;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
@@ -109,6 +111,12 @@ final class RouterProcess {
     /** An operator asks the control plane. */
     void administer(AdminRequest request, Consumer<AdminResponse> then) {
         router.administer(request, then, process.clockNanos(), process.node().wallClockMillis());
+        router.flush();
+    }
+
+    /** The worker of jobs writes a batch. */
+    void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
+        router.load(table, rows, then, process.clockNanos(), process.node().wallClockMillis());
         router.flush();
     }
 

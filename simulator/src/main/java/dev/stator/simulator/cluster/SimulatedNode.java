@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
@@ -260,6 +261,11 @@ public final class SimulatedNode {
     /** A table as this node's MemDS knows it. */
     Optional<TableDescriptor> findTable(String name) {
         return memDs().flatMap(known -> known.find(RouterProcess.ACCOUNT, name));
+    }
+
+    /** Returns what its archivist has last told; empty where none works. */
+    public Optional<ArchiveStatus> archiveStatus() {
+        return Optional.ofNullable(process).flatMap(NodeProcess::archive).flatMap(ArchiveProcess::status);
     }
 
     /** What its router has not ended; nothing where it is down. */

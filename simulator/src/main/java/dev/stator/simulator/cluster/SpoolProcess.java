@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.simulator.plant.WrongArchives;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.node.port.SpoolPort;
@@ -99,10 +100,11 @@ final class SpoolProcess {
      * @param shard runs a completion as an event of the shard
      */
     SpoolPort portOf(Supplier<SnapshotView> view, Executor shard) {
+        SpoolIntake intake = WrongArchives.plant(process.node().bug(), spool, () -> TimeUnit.MILLISECONDS.toMicros(process.node().wallClockMillis()) - settleLagMicros);
         return new SpoolPort() {
             @Override
             public SpoolIntake intake() {
-                return spool;
+                return intake;
             }
 
             @Override

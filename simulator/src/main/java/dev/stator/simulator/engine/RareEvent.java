@@ -161,6 +161,11 @@ public enum RareEvent {
     SCRUB_HEALED("the scrub heals a row that was wrong behind its checksum"),
     OBJECT_STORE_AWAY("a node cannot reach the object store"),
     OBJECT_STORE_ANSWER_LOST("a call to the object store gets no answer"),
+    OBJECT_LOST("the object store loses an object"),
+    OBJECT_ALTERED("the object store alters an object"),
+    ARCHIVE_FINDING("the archivist finds a hole or a bad object"),
+    WINDOW_WITH_GAP("a table's window has a gap"),
+    TABLE_RESTORED("a table is restored to a point in time"),
     INDEX_CHANGE_UNKNOWN("whether an index is made or deleted stays unknown at first");
 
     private final String description;

@@ -58,6 +58,10 @@ public enum PlantedBug {
     RUN_AHEAD_OF_LEVEL("upgraded shards use the newest feature level before it is in force"),
     SEND_TO_OLDER_NODE("the transport sends every message, whatever the receiver's version"),
     RAISE_LEVEL_ALONE("auto-admin raises the feature level as soon as its own node is upgraded"),
+    SETTLE_ABOVE_PREPARED("a mark settles the timestamps of writes and transactions under way"),
+    BASE_SKIPS_ITEM("each page of a base lacks its last item"),
+    SPOOL_NOT_COMPLETED("entries that a crash took from the spool are not given to it again"),
+    LOAD_SKIPS_ITEM("each batch of a restore lacks its last item"),
     KEEP_OLD_EXPIRIES(
             "a write that moves an item's time leaves the old one in the order of expiry");
 
@@ -114,6 +118,14 @@ public enum PlantedBug {
         return this == RUN_AHEAD_OF_LEVEL
                 || this == SEND_TO_OLDER_NODE
                 || this == RAISE_LEVEL_ALONE;
+    }
+
+    /** Whether the mistake shows only in the archive or in restores. */
+    public boolean needsArchive() {
+        return this == SETTLE_ABOVE_PREPARED
+                || this == BASE_SKIPS_ITEM
+                || this == SPOOL_NOT_COMPLETED
+                || this == LOAD_SKIPS_ITEM;
     }
 
     /** Whether the mistake shows only where items expire. */

@@ -1,5 +1,6 @@
 package dev.stator.simulator.workload;
 
+import java.util.stream.Gatherers;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.Transaction;
@@ -67,6 +68,11 @@ final class Accounts {
     /** All that there ever were. */
     List<ItemKey> used() {
         return used;
+    }
+
+    /** Returns the sets of items that were current together. */
+    List<List<ItemKey>> generations() {
+        return used.stream().gather(Gatherers.windowFixed(COUNT)).toList();
     }
 
     void outcomeUnknown() {

@@ -352,6 +352,10 @@ public final class Workload {
         return accounts.used();
     }
 
+    Accounts accounts() {
+        return accounts;
+    }
+
     SequencedSet<ItemKey> flooded() {
         return flooded;
     }

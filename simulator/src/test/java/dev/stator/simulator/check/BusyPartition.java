@@ -79,7 +79,7 @@ final class BusyPartition implements ClusterObserver {
         violations = new Violations(simulation);
         syncedLogs = new SyncedLogChecker(violations);
         flushes = new FlushChecker(violations);
-        log = new LogAgreementChecker(violations, List.of());
+        log = new LogAgreementChecker(violations, List.of(), _ -> {});
         cluster =
                 new SimulatedCluster(
                         simulation,

@@ -30,7 +30,7 @@ class OtherCheckersTest {
     private final Guarantees guarantees = new Guarantees(simulation, true);
     private final AcknowledgedWriteChecker acknowledged =
             new AcknowledgedWriteChecker(violations, guarantees);
-    private final LogAgreementChecker log = new LogAgreementChecker(violations, List.of());
+    private final LogAgreementChecker log = new LogAgreementChecker(violations, List.of(), _ -> {});
     private final ProgressChecker progress = new ProgressChecker(simulation, violations);
 
     private static ItemImage value(long token) {

@@ -98,6 +98,10 @@ public final class ArchiveAdmin {
         control.ifPresent(ArchiveControl::tick);
     }
 
+    public boolean isQuiet() {
+        return !isAvailable() || control.orElseThrow().isQuiet();
+    }
+
     public void reported(NodeId node, SpoolReported told) {
         control.ifPresent(present -> present.reported(node, told));
     }

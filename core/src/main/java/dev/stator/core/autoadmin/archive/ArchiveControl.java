@@ -188,6 +188,11 @@ final class ArchiveControl {
         }
     }
 
+    /** Returns whether nobody waits for the archive, and the epoch is settled. */
+    boolean isQuiet() {
+        return tables.isEmpty() || (confirmed().isPresent() && demands.isQuiet());
+    }
+
     /** Asks the archivist to read all objects now. */
     void check() {
         checkDemand = context.newCallId();

@@ -55,6 +55,10 @@ final class Demands {
         return begun > ended;
     }
 
+    boolean isQuiet() {
+        return !isUnderWay() && !isWanted && waiting.isEmpty();
+    }
+
     /** Asks for a demand that nobody waits for. */
     void want() {
         isWanted = true;

@@ -1,0 +1,211 @@
+package dev.stator.simulator;
+
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.replication.GroupId;
+import dev.stator.simulator.check.ArchiveChecker;
+import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.cluster.SimulatedArchive;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedObjectStore;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.fault.ObjectStoreFaults;
+import dev.stator.simulator.fault.Swarm;
+import dev.stator.simulator.workload.RestoreClient;
+import dev.stator.simulator.workload.Workload;
+import dev.stator.storage.archive.objects.BlockSeal;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The archive of one history. Its object store fails beside the other faults, a client restores
+ * tables, and moments of the windows are read as they are published. A finding or a new epoch is a
+ * false alarm unless data was destroyed. At the end every archived partition must be rebuilt from
+ * the archive, and the latest restorable time must pass the last write.
+ */
+final class ArchivedHistory {
+    /** Every seed from this one on has an archive. */
+    static final long FIRST_SEED = 2_000_000;
+
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long READ_EVERY_NANOS = SECOND;
+    private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
+
+    /** The faults set wall clocks off by less than this. */
+    private static final long SKEW_NANOS = 5_100 * SECOND / 1_000;
+
+    /** A timestamp may be raised above that of an earlier write in the same millisecond. */
+    private static final long NO_SKEW_NANOS = 5 * SECOND / 1_000;
+
+    /** Covers two skews, and the age that a transaction's timestamp may have. */
+    private static final long SKEWED_SETTLE_LAG_MILLIS = 21_000;
+
+    private static final long SMALL_SPOOL_BYTES = 200_000;
+
+    private final SimulatedCluster cluster;
+    private final Simulation simulation;
+    private final Checkers checkers;
+    private final SplittableRandom random;
+    private final SimulatedArchive archive;
+    private final ArchiveChecker checker;
+    private final ObjectStoreFaults faults;
+    private final RestoreClient client;
+    private final boolean hasFaults;
+
+    /** Whether the only copies of some entries may be lost, in a spool or with a disk. */
+    private final boolean mayLoseEntries;
+
+    private final Set<Long> epochs = new TreeSet<>();
+    private boolean isOver;
+    private int rebuilt;
+
+    ArchivedHistory(SimulatedCluster cluster, Checkers checkers, Workload workload, Swarm swarm) {
+        this.cluster = cluster;
+        this.simulation = cluster.simulation();
+        this.checkers = checkers;
+        this.random = simulation.split();
+        hasFaults = !swarm.lots().isEmpty();
+        boolean isSkewed = swarm.brings(Fault.CLOCK) || swarm.brings(Fault.DRIFT);
+        boolean isSmall = hasFaults && random.nextInt(6) == 0;
+        archive =
+                new SimulatedArchive(
+                        new SimulatedObjectStore(simulation),
+                        new UUID(random.nextLong(), random.nextLong()),
+                        BlockSeal.PLAIN,
+                        random.nextBoolean(),
+                        500 + random.nextLong(2_500),
+                        isSkewed ? SKEWED_SETTLE_LAG_MILLIS : random.nextInt(3) * 500L,
+                        isSmall ? SMALL_SPOOL_BYTES : Long.MAX_VALUE / 4);
+        mayLoseEntries = isSmall || swarm.brings(Fault.DAMAGE) || swarm.brings(Fault.DISK);
+        cluster.addArchive(archive);
+        checkers.restores().turnOn();
+        checker = new ArchiveChecker(cluster, archive, checkers.violations());
+        faults = new ObjectStoreFaults(cluster, archive.store(), random.nextInt(4) == 0);
+        client = new RestoreClient(workload, this::mayHaveGaps);
+    }
+
+    static boolean isArchived(long seed) {
+        return seed >= FIRST_SEED;
+    }
+
+    void start() {
+        if (hasFaults) {
+            faults.start();
+        }
+        client.start();
+        watch();
+    }
+
+    void stopFaults() {
+        faults.stop();
+    }
+
+    private boolean mayHaveGaps() {
+        return mayLoseEntries || faults.hasDamaged() || wasAClockWrong();
+    }
+
+    /** Timestamps say nothing about the time once a wall clock was off by hours. */
+    private boolean wasAClockWrong() {
+        return Stream.concat(cluster.nodes().stream(), cluster.apart().stream())
+                .anyMatch(node -> node.wallClock().wasWrong());
+    }
+
+    private void watch() {
+        if (!isOver) {
+            checker.status().ifPresent(this::watch);
+            simulation.after(random.nextLong(2 * READ_EVERY_NANOS), this::watch);
+        }
+    }
+
+    private void watch(ArchiveStatus status) {
+        if (epochs.add(status.epoch()) && epochs.size() > 1 && !faults.hasDamaged()) {
+            violation("a new epoch without a cause");
+        }
+        for (ArchiveStatus.Finding finding : status.findings()) {
+            if (finding.kind() == ArchiveStatus.Finding.Kind.HOLE ? mayHaveGaps() : faults.hasDamaged()) {
+                simulation.happened(RareEvent.ARCHIVE_FINDING);
+            } else {
+                violation("a false alarm: " + finding);
+            }
+        }
+        if (!status.windows().isEmpty()) {
+            read(status, status.windows().get(random.nextInt(status.windows().size())));
+        }
+    }
+
+    private void read(ArchiveStatus status, Window window) {
+        long micros =
+                random.nextBoolean()
+                        ? window.latestMicros()
+                        : random.nextLong(window.earliestMicros(), window.latestMicros() + 1);
+        if (!window.gaps().isEmpty()) {
+            simulation.happened(RareEvent.WINDOW_WITH_GAP);
+        }
+        try {
+            if (window.contains(micros)) {
+                checker.read(status, window.table(), micros, checkers.restores());
+            }
+        } catch (IOException e) {
+            if (!mayHaveGaps()) {
+                violation("%s cannot be read at %d: %s".formatted(window, micros, e));
+            }
+        }
+    }
+
+    /** Restores the tables as the clients have left them, and lets the client rest. */
+    void restoreLast() {
+        client.finish(!wasAClockWrong());
+        simulation.runUntil(() -> client.unfinished().isEmpty(), CATCHING_UP_NANOS_MAX);
+        if (!simulation.stopped()) {
+            client.unfinished().ifPresent(what -> violation(what + "; " + checker.status()));
+        }
+    }
+
+    /** Rebuilds the archived partitions among these, and judges all that was read and restored. */
+    void check(List<ReplicaDescriptor> partitions) {
+        List<GroupId> groups =
+                partitions.stream()
+                        .filter(group -> archive.archivesAll() || client.hasEnabled(group.tableId()))
+                        .map(ReplicaDescriptor::group)
+                        .toList();
+        long endNanos = simulation.nowNanos() + CATCHING_UP_NANOS_MAX;
+        Optional<String> obstacle = checker.rebuild(groups);
+        while (obstacle.isPresent() && !simulation.stopped() && simulation.nowNanos() < endNanos) {
+            simulation.runFor(SECOND);
+            obstacle = checker.rebuild(groups);
+        }
+        isOver = true;
+        if (simulation.stopped()) {
+            return;
+        }
+        obstacle.ifPresent(what -> violation("the archive does not catch up: " + what));
+        rebuilt = groups.size();
+        if (!wasAClockWrong()) {
+            boolean isSkewed = archive.settleLagMillis() == SKEWED_SETTLE_LAG_MILLIS;
+            checkers.restores().check(isSkewed ? SKEW_NANOS : NO_SKEW_NANOS);
+        }
+    }
+
+    private void violation(String what) {
+        checkers.violations().add(ArchiveChecker.NAME, what);
+    }
+
+    String summary() {
+        return "archive    %d partitions rebuilt, %d moments read, %d tables restored, %d calls to the store"
+                .formatted(
+                        rebuilt,
+                        checkers.restores().reads(),
+                        checkers.restores().restores(),
+                        archive.store().calls());
+    }
+}

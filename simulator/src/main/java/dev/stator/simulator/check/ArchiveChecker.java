@@ -1,0 +1,148 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.format.PartitionState;
+import dev.stator.core.format.StoreKey;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.store.StorePosition;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.Bytes;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
+import dev.stator.simulator.cluster.SimulatedArchive;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.read.ArchiveReader;
+import dev.stator.storage.archive.read.ArchivedItem;
+import dev.stator.storage.archive.read.ArchivedItems;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads the archive past the faults of its object store, and compares it with the cluster. */
+public final class ArchiveChecker {
+    public static final String NAME = "archive";
+
+    /** So little that a read takes several requests for each layer. */
+    private static final long READER_BYTES = 64 << 10;
+
+    private final SimulatedCluster cluster;
+    private final SimulatedArchive archive;
+    private final Violations violations;
+
+    public ArchiveChecker(SimulatedCluster cluster, SimulatedArchive archive, Violations violations) {
+        this.cluster = cluster;
+        this.archive = archive;
+        this.violations = violations;
+    }
+
+    /** Returns the status of the archivist that has published last. */
+    public Optional<ArchiveStatus> status() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.archiveStatus().stream())
+                .filter(status -> status.state() == ArchiveStatus.State.OPEN)
+                .max(Comparator.comparingLong(status -> status.manifest().publishedMillis()));
+    }
+
+    private ArchiveReader reader(ArchiveStatus status) throws IOException {
+        Epoch epoch =
+                new Epoch(
+                        archive.store().contents(),
+                        archive.seal(),
+                        archive.cluster().toString(),
+                        status.epoch());
+        ArchiveReader reader = new ArchiveReader(epoch, READER_BYTES);
+        reader.refresh();
+        return reader;
+    }
+
+    /** Reads a table at a moment, for the checker of restores to judge. */
+    public void read(ArchiveStatus status, TableId table, long micros, RestoreChecker judge)
+            throws IOException {
+        Map<PlacementKey, Integer> hashes = new HashMap<>();
+        rows(reader(status).at(table, KeyRange.ALL, micros))
+                .forEach((key, row) ->
+                        hashes.put(key, StoredItem.parse(row.unsafeArray()).item().hashCode()));
+        judge.read(table, micros, hashes);
+    }
+
+    private static SortedMap<PlacementKey, Bytes> rows(ArchivedItems items) throws IOException {
+        SortedMap<PlacementKey, Bytes> rows = new TreeMap<>();
+        for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            if (!rows.isEmpty() && rows.lastKey().compareTo(item.key()) >= 0) {
+                throw new IllegalStateException("the archive gives a key out of order");
+            }
+            rows.put(item.key(), item.item());
+        }
+        return rows;
+    }
+
+    /**
+     * Rebuilds each group from the archive, at the LSN that its leader's store has, and compares
+     * the two byte for byte. A difference is a violation.
+     *
+     * @return why some group cannot be rebuilt yet; empty once all were
+     */
+    public Optional<String> rebuild(List<GroupId> groups) {
+        Optional<ArchiveStatus> status = status();
+        if (status.isEmpty()) {
+            return Optional.of("no archivist has its epoch open");
+        }
+        try {
+            ArchiveReader reader = reader(status.get());
+            for (GroupId group : groups) {
+                Optional<String> obstacle = rebuild(reader, group);
+                if (obstacle.isPresent()) {
+                    return obstacle.map(what -> "group %s %s; %s".formatted(group, what, status.get()));
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(e.toString());
+        }
+    }
+
+    private Optional<String> rebuild(ArchiveReader reader, GroupId group) throws IOException {
+        for (SimulatedNode node : cluster.nodes()) {
+            Optional<ReplicaStatus> leader = node.replica(group).filter(ReplicaStatus::serves);
+            Optional<StorePosition> position = node.position(group);
+            if (leader.isEmpty() || position.isEmpty()) {
+                continue;
+            }
+            long lsn = position.get().appliedLsn();
+            Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(group);
+            if (lsns.filter(has -> has.lowest() <= lsn && lsn <= has.reached()).isEmpty()) {
+                return Optional.of("is at LSN %d, and the archive has %s".formatted(lsn, lsns));
+            }
+            ReplicaDescriptor replica =
+                    PartitionState.decode(position.get().state()).splits().narrow(leader.get().origin());
+            if (!rows(reader.atLsn(group, replica.range(), lsn)).equals(rows(node, replica))) {
+                violations.add(
+                        NAME,
+                        "group %s at LSN %d differs from its replica on %s"
+                                .formatted(group, lsn, node.name()));
+            }
+            return Optional.empty();
+        }
+        return Optional.of("has no leader");
+    }
+
+    private static SortedMap<PlacementKey, Bytes> rows(SimulatedNode node, ReplicaDescriptor replica)
+            throws IOException {
+        SortedMap<PlacementKey, Bytes> rows = new TreeMap<>();
+        node.store()
+                .scan(
+                        StoreKey.itemsOf(replica.tableId(), replica.range()),
+                        (key, value) -> rows.put(StoreKey.placementKey(key), Bytes.wrap(value)) == null);
+        return rows;
+    }
+}

@@ -1,0 +1,173 @@
+package dev.stator.simulator.check;
+
+import dev.stator.core.store.StoreBatch;
+import dev.stator.model.Item;
+import dev.stator.model.history.History;
+import dev.stator.model.history.ItemCall;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.ItemOperation;
+import dev.stator.model.history.ItemOutcome;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks copies of tables as of a moment: restored tables, and reads of the archive. They are
+ * judged when the history has ended, so that a change which was committed after a copy was made,
+ * with an earlier timestamp, counts too.
+ *
+ * <ul>
+ *   <li>Each key has the last committed change with a timestamp up to the moment.
+ *   <li>By the clients' own history, a restored table has every write that was acknowledged before
+ *       the moment, and none that was called after it.
+ *   <li>The accounts of transactions add up to nothing, so no transfer is there in part.
+ * </ul>
+ */
+public final class RestoreChecker {
+    private static final String NAME = "restores";
+
+    private record Copy(String what, TableId table, long micros, Map<PlacementKey, Integer> hashes) {}
+
+    /**
+     * @param writes for each item, the number of the call that made it
+     */
+    private record Restored(String what, String table, long atNanos, Map<ItemKey, Long> writes) {}
+
+    private final Simulation simulation;
+    private final Violations violations;
+    private final History history;
+    private final ItemVersions versions = new ItemVersions();
+    private final List<Copy> copies = new ArrayList<>();
+    private final List<Restored> restored = new ArrayList<>();
+    private final List<String> torn = new ArrayList<>();
+    private boolean isOn;
+
+    RestoreChecker(Simulation simulation, Violations violations, History history) {
+        this.simulation = simulation;
+        this.violations = violations;
+        this.history = history;
+    }
+
+    /** Begins to keep all versions of items. No node may have started yet. */
+    public void turnOn() {
+        isOn = true;
+    }
+
+    void committed(StoreBatch batch) {
+        if (isOn) {
+            versions.committed(batch);
+        }
+    }
+
+    /**
+     * Takes what the archive gives of a table.
+     *
+     * @param hashes the hash of each item
+     */
+    void read(TableId table, long micros, Map<PlacementKey, Integer> hashes) {
+        copies.add(new Copy("the archive of %s at %d".formatted(table, micros), table, micros, hashes));
+    }
+
+    /**
+     * Takes the items of a restored table.
+     *
+     * @param accounts sets of items whose counts always add up to nothing
+     */
+    public void restored(
+            TableDescriptor source, long atMillis, List<Item> items, List<List<ItemKey>> accounts) {
+        String what = "the restore of %s to %d".formatted(source.name(), atMillis);
+        Map<PlacementKey, Integer> hashes = new HashMap<>();
+        Map<ItemKey, Long> writes = new HashMap<>();
+        Map<ItemKey, Long> counts = new HashMap<>();
+        for (Item item : items) {
+            hashes.put(source.key().placementKey(item), item.hashCode());
+            ItemKey key = ItemForm.key(source.name(), item);
+            writes.put(key, ItemForm.writeId(item));
+            counts.put(key, ItemForm.image(item).count().orElse(0));
+        }
+        for (List<ItemKey> keys : accounts) {
+            if (keys.stream().mapToLong(key -> counts.getOrDefault(key, 0L)).sum() != 0) {
+                torn.add("%s has a part of a transfer between %s".formatted(what, keys));
+            }
+        }
+        long agoMillis = WallClock.trueMillis(simulation) - atMillis;
+        long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
+        restored.add(new Restored(what, source.name(), atNanos, writes));
+        copies.add(new Copy(what, source.id(), TimeUnit.MILLISECONDS.toMicros(atMillis + 1) - 1, hashes));
+    }
+
+    /**
+     * Judges all copies, once all calls have ended.
+     *
+     * @param skewNanos by how much any wall clock has been off
+     */
+    public void check(long skewNanos) {
+        torn.forEach(what -> violations.add(NAME, what));
+        for (Restored table : restored) {
+            history.items()
+                    .forEach((key, operations) -> {
+                        if (key.table().equals(table.table())) {
+                            check(table, key, operations, skewNanos);
+                        }
+                    });
+        }
+        for (Copy copy : copies) {
+            versions.difference(copy.table(), copy.micros(), copy.hashes())
+                    .ifPresent(what -> violations.add(NAME, copy.what() + ": " + what));
+        }
+    }
+
+    private void check(Restored table, ItemKey key, List<ItemOperation> calls, long skewNanos) {
+        Long writeId = table.writes().get(key);
+        Optional<ItemOperation> due =
+                calls.stream()
+                        .filter(call -> call.outcome() instanceof ItemOutcome.Written)
+                        .filter(call -> !(call.call() instanceof ItemCall.Delete))
+                        .filter(call -> call.endedNanos() < table.atNanos() - skewNanos)
+                        .max(Comparator.comparingLong(ItemOperation::calledNanos));
+        List<ItemOperation> makers = calls.stream().filter(call -> mayMake(call, writeId)).toList();
+        if (makers.isEmpty() && (writeId != null || due.isEmpty())) {
+            return; // Some clients leave their writes out of the history.
+        }
+        long dueNanos = due.map(ItemOperation::calledNanos).orElse(Long.MIN_VALUE);
+        boolean isExplained =
+                (writeId == null && due.isEmpty())
+                        || makers.stream()
+                                .anyMatch(call ->
+                                        call.calledNanos() <= table.atNanos() + skewNanos
+                                                && call.endedNanos() >= dueNanos);
+        if (!isExplained) {
+            violations.add(
+                    NAME,
+                    "%s has %s as %s; the last write that was acknowledged by then: %s"
+                            .formatted(
+                                    table.what(),
+                                    key,
+                                    writeId == null ? "absent" : makers.getFirst(),
+                                    due.map(ItemOperation::toString).orElse("none")));
+        }
+    }
+
+    private static boolean mayMake(ItemOperation call, @Nullable Long writeId) {
+        return writeId == null ? call.call() instanceof ItemCall.Delete : call.number() == writeId;
+    }
+
+    public int restores() {
+        return restored.size();
+    }
+
+    public int reads() {
+        return copies.size() - restored.size();
+    }
+}

@@ -1,0 +1,69 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.storage.archive.fold.Archivist;
+import dev.stator.storage.archive.fold.ArchivistOptions;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The archivist's thread of one run of a node. */
+final class ArchivistProcess {
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A hole is waited for longer than faults last. */
+    private static final long HOLE_WAIT_MICROS = TimeUnit.SECONDS.toMicros(40);
+
+    /** A history has several checks of all objects, and several merges of all layers. */
+    private static final long PERIOD_MICROS = TimeUnit.SECONDS.toMicros(15);
+
+    /** Readers meet layers that are deleted. */
+    private static final long GRACE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
+
+    /** Layers have several parts, and a base several layers. */
+    private static final long MEMORY_BYTES = 512 << 10;
+
+    private static final ArchivistOptions OPTIONS =
+            new ArchivistOptions(MEMORY_BYTES, HOLE_WAIT_MICROS, 0, PERIOD_MICROS, PERIOD_MICROS, GRACE_MICROS, ArchivistOptions.of(MEMORY_BYTES).slackMicros());
+
+    private final NodeProcess process;
+    private final StepProcess thread;
+    private final Archivist archivist;
+    private @Nullable ArchiveAssignment assignment;
+    private Optional<ArchiveStatus> status = Optional.empty();
+
+    ArchivistProcess(NodeProcess process, SimulatedArchive archive) {
+        this.process = process;
+        this.thread = new StepProcess(process, archive.store());
+        this.archivist =
+                new Archivist(thread.store(), archive.seal(), archive.cluster().toString(), OPTIONS);
+    }
+
+    void start() {
+        thread.start(this::step);
+    }
+
+    /**
+     * @param next null dismisses the archivist
+     */
+    void assign(@Nullable ArchiveAssignment next) {
+        assignment = next;
+        status = status.filter(_ -> next != null);
+        thread.wake();
+    }
+
+    Optional<ArchiveStatus> status() {
+        return status;
+    }
+
+    private long step() {
+        if (assignment == null) {
+            return IDLE_NANOS;
+        }
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(process.node().wallClockMillis());
+        boolean hasMore = archivist.step(assignment, nowMicros);
+        status = Optional.of(archivist.status());
+        return hasMore ? 0 : IDLE_NANOS;
+    }
+}

@@ -1,0 +1,46 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.LoadPort;
+import dev.stator.model.table.TableId;
+import dev.stator.simulator.plant.WrongArchives;
+import dev.stator.storage.archive.jobs.ArchiveSource;
+import dev.stator.storage.archive.jobs.ArchiveWorker;
+import dev.stator.storage.archive.layer.Epoch;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The thread of one run of a node that moves the data of jobs. */
+final class JobProcess {
+    private static final long READER_BYTES = 64 << 10;
+
+    private final NodeProcess process;
+    private final StepProcess thread;
+    private final ArchiveWorker worker;
+
+    JobProcess(NodeProcess process, SimulatedArchive archive) {
+        this.process = process;
+        this.thread = new StepProcess(process, archive.store());
+        String cluster = archive.cluster().toString();
+        ArchiveSource source =
+                new ArchiveSource(
+                        epoch -> new Epoch(thread.store(), archive.seal(), cluster, epoch),
+                        READER_BYTES);
+        this.worker = new ArchiveWorker(source, this::load, process::clockNanos, thread::wake);
+    }
+
+    void start() {
+        thread.start(() -> process.node().clock().realNanos(TimeUnit.MILLISECONDS.toNanos(worker.step())));
+    }
+
+    JobWorker worker() {
+        return worker;
+    }
+
+    private void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
+        process.node().cluster().observer().loads(table);
+        List<LoadPort.Row> sent = WrongArchives.plant(process.node().bug(), rows);
+        process.after(0, () -> process.router().load(table, sent, then));
+    }
+}

@@ -1,0 +1,299 @@
+package dev.stator.simulator.workload;
+
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.DeleteTableRequest;
+import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
+import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
+import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInTimeRecovery;
+import dev.stator.core.operations.api.DescribeTableRequest;
+import dev.stator.core.operations.api.DescribeTableResponse;
+import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
+import dev.stator.core.operations.api.RangeRead;
+import dev.stator.core.operations.api.RestoreOverrides;
+import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
+import dev.stator.core.operations.api.ScanRequest;
+import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.model.Item;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemKey;
+import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A client that enables point-in-time recovery of tables that are in use, and restores them to
+ * moments of their windows, one at a time. It gives each restored table to the checker, waits until
+ * its global indexes match it, and deletes it.
+ */
+public final class RestoreClient {
+    private static final long MILLIS = 1_000_000;
+    private static final int FIRST_MILLIS_MAX = 6_000;
+    private static final int PAUSE_MILLIS_MAX = 500;
+    private static final int PAGE_ITEMS = 200;
+    private static final List<String> SOURCES = List.of("orders", Accounts.TABLE, IndexClient.TABLE);
+
+    private final Workload workload;
+    private final Simulation simulation;
+    private final SplittableRandom random;
+    private final Connection connection;
+    private final BooleanSupplier mayFail;
+    private final Set<Long> enabled = new TreeSet<>();
+
+    /** The tables that must still be restored once the other clients have stopped. */
+    private final Deque<SimulatedTable> last = new ArrayDeque<>();
+
+    private List<SimulatedTable> sources = List.of();
+    private long stoppedMillis = Long.MAX_VALUE;
+    private boolean waitsForEnd = true;
+    private Optional<String> doing = Optional.of("the client of restores has not begun");
+    private int targets;
+
+    /**
+     * @param mayFail whether the archive may have lost what a restore needs
+     */
+    public RestoreClient(Workload workload, BooleanSupplier mayFail) {
+        this.workload = workload;
+        this.simulation = workload.cluster().simulation();
+        this.random = simulation.split();
+        this.connection = Connection.balanced(workload, random);
+        this.mayFail = mayFail;
+    }
+
+    public void start() {
+        sources = workload.allTables().stream().filter(each -> SOURCES.contains(each.name())).toList();
+        simulation.after(random.nextLong(FIRST_MILLIS_MAX * MILLIS), this::next);
+    }
+
+    /**
+     * Called when the other clients have stopped.
+     *
+     * @param restoresAll whether each source is to be restored to a later moment
+     */
+    public void finish(boolean restoresAll) {
+        stoppedMillis = WallClock.trueMillis(simulation);
+        waitsForEnd = restoresAll;
+        if (restoresAll) {
+            last.addAll(sources);
+        }
+    }
+
+    /** Returns what the client still waits for. */
+    public Optional<String> unfinished() {
+        return doing.filter(_ -> waitsForEnd);
+    }
+
+    public boolean hasEnabled(long table) {
+        return enabled.contains(table);
+    }
+
+    private void later(Runnable step) {
+        simulation.after((1 + random.nextLong(PAUSE_MILLIS_MAX)) * MILLIS, step);
+    }
+
+    private void send(String kind, ApiRequest request, Consumer<Connection.End> then) {
+        connection.send(
+                kind,
+                request,
+                end -> {
+                    String answer = end.toString();
+                    doing = Optional.of("%s was answered with %.300s".formatted(request, answer));
+                    then.accept(end);
+                });
+    }
+
+    private void next() {
+        boolean isLast = stoppedMillis != Long.MAX_VALUE;
+        if (isLast && last.isEmpty()) {
+            doing = Optional.empty();
+            return;
+        }
+        Optional<SimulatedTable> disabled =
+                sources.stream().filter(each -> !hasEnabled(each.descriptor().id().value())).findFirst();
+        if (disabled.isPresent()) {
+            enable(disabled.get());
+        } else {
+            choose(isLast ? last.getFirst() : sources.get(random.nextInt(sources.size())), isLast);
+        }
+    }
+
+    private void enable(SimulatedTable source) {
+        send(
+                "enable recovery",
+                new UpdateContinuousBackupsRequest(source.name(), 2 + random.nextInt(34)),
+                end -> {
+                    if (end instanceof Connection.End.Served) {
+                        enabled.add(source.descriptor().id().value());
+                    }
+                    later(this::next);
+                });
+    }
+
+    private void choose(SimulatedTable source, boolean isLast) {
+        send(
+                "describe recovery",
+                new DescribeContinuousBackupsRequest(source.name()),
+                end -> {
+                    Optional<PointInTimeRecovery> window =
+                            end instanceof Connection.End.Served(DescribeContinuousBackupsResponse told)
+                                    ? told.pointInTimeRecovery()
+                                    : Optional.empty();
+                    long latest = window.map(PointInTimeRecovery::latestRestorableMillis).orElse(0L);
+                    if (window.isEmpty() || (isLast && latest <= stoppedMillis)) {
+                        later(this::next);
+                    } else if (isLast || random.nextBoolean()) {
+                        new Restoring(source, latest, isLast).begin();
+                    } else {
+                        long earliest = Math.min(latest, window.get().earliestRestorableMillis());
+                        new Restoring(source, random.nextLong(earliest, latest + 1), false).begin();
+                    }
+                });
+    }
+
+    /** One restore, from its request to the deletion of its target. */
+    private final class Restoring {
+        private final SimulatedTable source;
+        private final long atMillis;
+        private final boolean isLast;
+        private final String target = "restored" + ++targets;
+        private boolean isAccepted;
+
+        Restoring(SimulatedTable source, long atMillis, boolean isLast) {
+            this.source = source;
+            this.atMillis = atMillis;
+            this.isLast = isLast;
+        }
+
+        void begin() {
+            send(
+                    "restore table",
+                    new RestoreTableToPointInTimeRequest(
+                            source.name(), target, Optional.of(atMillis), RestoreOverrides.NONE),
+                    end -> {
+                        isAccepted = end instanceof Connection.End.Served;
+                        boolean mayExist = isAccepted || end instanceof Connection.End.Unknown;
+                        later(mayExist ? this::awaitActive : RestoreClient.this::next);
+                    });
+        }
+
+        private void awaitActive() {
+            send(
+                    "describe table",
+                    new DescribeTableRequest(target),
+                    end -> {
+                        switch (end) {
+                            case Connection.End.Served(DescribeTableResponse told)
+                                    when told.table().tableStatus() == TableStatus.ACTIVE ->
+                                    scan(Optional.empty(), items -> restored(told, items));
+                            case Connection.End.Refused _ -> gone();
+                            default -> later(this::awaitActive);
+                        }
+                    });
+        }
+
+        private void gone() {
+            if (isAccepted && !mayFail.getAsBoolean() && areReadsCurrent()) {
+                workload.checkers().unexpectedAnswer("describe " + target, "no table: its restore failed");
+            }
+            later(RestoreClient.this::next);
+        }
+
+        private boolean areReadsCurrent() {
+            return workload.checkers().guarantees().readsAreCurrent(simulation.nowNanos());
+        }
+
+        private void restored(DescribeTableResponse told, List<Item> items) {
+            simulation.happened(RareEvent.TABLE_RESTORED);
+            boolean hasAccounts = source.name().equals(Accounts.TABLE);
+            if (areReadsCurrent()) {
+                workload.checkers()
+                        .restores()
+                        .restored(
+                                source.descriptor(),
+                                atMillis,
+                                items,
+                                hasAccounts ? workload.accounts().generations() : List.of());
+            }
+            if (isLast) {
+                last.remove(source);
+            }
+            awaitIndexes(areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(), items);
+        }
+
+        /** Reads of an index are eventual, so a difference counts only if it stays. */
+        private void awaitIndexes(List<GlobalSecondaryIndexDescription> left, List<Item> items) {
+            if (left.isEmpty()) {
+                delete();
+                return;
+            }
+            GlobalSecondaryIndexDescription index = left.getFirst();
+            List<ItemKey> due =
+                    keys(items.stream()
+                            .filter(item ->
+                                    index.keySchema().stream()
+                                            .allMatch(key -> item.get(key.attributeName()) != null)));
+            scan(
+                    Optional.of(index.indexName()),
+                    entries -> {
+                        int matched = keys(entries.stream()).equals(due) ? 1 : 0;
+                        later(() -> awaitIndexes(left.subList(matched, left.size()), items));
+                    });
+        }
+
+        private List<ItemKey> keys(Stream<Item> items) {
+            return items.map(item -> ItemForm.key(target, item)).sorted().toList();
+        }
+
+        private void scan(Optional<String> index, Consumer<List<Item>> then) {
+            scan(index, Optional.empty(), new ArrayList<>(), then);
+        }
+
+        private void scan(
+                Optional<String> index, Optional<Item> after, List<Item> items, Consumer<List<Item>> then) {
+            RangeRead.Builder read =
+                    new RangeRead.Builder().consistentRead(index.isEmpty()).limit(PAGE_ITEMS);
+            index.ifPresent(read::indexName);
+            after.ifPresent(read::exclusiveStartKey);
+            send(
+                    "scan",
+                    new ScanRequest(target, OptionalInt.empty(), OptionalInt.empty(), read.build()),
+                    end -> {
+                        if (!(end instanceof Connection.End.Served(ScanResponse page))) {
+                            later(() -> scan(index, after, items, then));
+                            return;
+                        }
+                        items.addAll(page.items().orElseThrow());
+                        if (page.lastEvaluatedKey().isPresent()) {
+                            scan(index, page.lastEvaluatedKey(), items, then);
+                        } else {
+                            then.accept(items);
+                        }
+                    });
+        }
+
+        private void delete() {
+            send(
+                    "delete table",
+                    new DeleteTableRequest(target),
+                    end -> {
+                        boolean hasEnded =
+                                end instanceof Connection.End.Served
+                                        || end instanceof Connection.End.Refused;
+                        later(hasEnded ? RestoreClient.this::next : this::delete);
+                    });
+        }
+    }
+}
