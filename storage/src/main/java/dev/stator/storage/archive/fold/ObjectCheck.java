@@ -28,7 +28,7 @@ final class ObjectCheck {
     /** The layers that the demand still waits for. */
     private final Set<Layer.Id> demanded = new HashSet<>();
 
-    private boolean areManifestsDemanded;
+    private boolean isManifestDemanded;
 
     /** The layer that is being read, the number of its next part, and when that began. */
     private Layer.@Nullable Id current;
@@ -51,24 +51,28 @@ final class ObjectCheck {
     void demand(long latest) {
         if (latest != 0 && latest != demand) {
             demand = latest;
-            draft.layers().forEach(layer -> demanded.add(layer.id()));
-            areManifestsDemanded = true;
-            current = null;
+            isManifestDemanded = true;
+            demandLayers();
         }
+    }
+
+    void demandLayers() {
+        draft.layers().forEach(layer -> demanded.add(layer.id()));
+        current = null;
     }
 
     /** The merged layer may have parts that are older than the demand. */
     void merged(Merge merge) {
-        if (demandServed != demand && merge.inputs().stream().anyMatch(input -> demanded.contains(input.id()))) {
+        if (merge.inputs().stream().anyMatch(input -> demanded.contains(input.id()))) {
             demanded.add(merge.id());
         }
     }
 
     /** Returns whether there was something to do. All findings are published when it is called. */
     boolean step() throws IOException {
-        if (areManifestsDemanded) {
+        if (isManifestDemanded) {
             checkManifest();
-            areManifestsDemanded = false;
+            isManifestDemanded = false;
             return true;
         }
         demanded.removeIf(id -> draft.layer(id) == null);

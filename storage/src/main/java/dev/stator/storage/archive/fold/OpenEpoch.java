@@ -65,6 +65,10 @@ final class OpenEpoch {
         merges = new Merges(epoch, options, draft, trash, check::merged);
         sweep = new Sweep(epoch, draft, logs, trash, merges::writes);
         wanted = new WantedBases(draft, logs, options.holeWaitMicros());
+        if (latest.head().number() != draft.number()) {
+            // The damaged successor of that manifest may have had layers deleted.
+            check.demandLayers();
+        }
     }
 
     /** Returns whether another archivist has published, so that this draft is void. */

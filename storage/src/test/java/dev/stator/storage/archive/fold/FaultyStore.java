@@ -1,0 +1,95 @@
+package dev.stator.storage.archive.fold;
+
+import dev.stator.storage.archive.objects.MemoryObjectStore;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** An object store in memory whose requests fail at random, before or after they take effect. */
+final class FaultyStore implements ObjectStore {
+    final MemoryObjectStore objects = new MemoryObjectStore();
+    private final Random random;
+    double failureRate;
+    long requests;
+    long createdBytes;
+
+    FaultyStore(Random random) {
+        this.random = random;
+    }
+
+    private void mayFail() throws IOException {
+        if (failureRate > 0 && random.nextDouble() < failureRate) {
+            throw new IOException("the store is away");
+        }
+    }
+
+    private void request() throws IOException {
+        requests++;
+        mayFail();
+    }
+
+    @Override
+    public boolean create(String name, byte[] bytes) throws IOException {
+        request();
+        createdBytes += bytes.length;
+        boolean isCreated = objects.create(name, bytes);
+        mayFail();
+        return isCreated;
+    }
+
+    @Override
+    public byte[] read(String name) throws IOException {
+        request();
+        return objects.read(name);
+    }
+
+    @Override
+    public byte[] read(String name, long offset, int length) throws IOException {
+        request();
+        return objects.read(name, offset, length);
+    }
+
+    @Override
+    public List<Listed> list(String prefix, String after, int limit) throws IOException {
+        request();
+        return objects.list(prefix, after, limit);
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        request();
+        objects.delete(name);
+        mayFail();
+    }
+
+    List<Listed> all(String prefix) {
+        List<Listed> all = new ArrayList<>();
+        List<Listed> page;
+        do {
+            page = objects.list(prefix, all.isEmpty() ? "" : all.getLast().name(), LIST_MAX);
+            all.addAll(page);
+        } while (page.size() == LIST_MAX);
+        return all;
+    }
+
+    List<String> names(String prefix) {
+        return all(prefix).stream().map(Listed::name).toList();
+    }
+
+    long sizeBytes(String prefix) {
+        return all(prefix).stream().mapToLong(Listed::sizeBytes).sum();
+    }
+
+    void flipBit(String name) throws IOException {
+        byte[] bytes = objects.read(name).clone();
+        bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
+        replace(name, bytes);
+    }
+
+    void replace(String name, byte[] bytes) {
+        objects.delete(name);
+        objects.create(name, bytes);
+    }
+}
