@@ -78,7 +78,8 @@ public final class Archivist {
             return open.status(claim);
         }
         return refusal.isEmpty()
-                ? ArchiveStatus.without(claim.epoch(), claim.token(), State.OPENING, opening.error())
+                ? ArchiveStatus.without(
+                        claim.epoch(), claim.token(), State.OPENING, opening.error())
                 : ArchiveStatus.without(claim.epoch(), claim.token(), State.FOREIGN, refusal);
     }
 
@@ -102,9 +103,16 @@ public final class Archivist {
         if (latest == null) {
             refusal = "none of its manifests is sound: " + damage.getFirst();
         } else if (!numbers.isEmpty() && !claim.knownTokens().contains(latest.head().token())) {
-            refusal = "its manifest %d is of a tenure that this cluster does not know".formatted(latest.head().number());
+            refusal =
+                    "its manifest %d is of a tenure that this cluster does not know"
+                            .formatted(latest.head().number());
         } else {
-            Draft draft = new Draft(latest, numbers.isEmpty() ? 0 : numbers.getLast(), claim.token(), options);
+            Draft draft =
+                    new Draft(
+                            latest,
+                            numbers.isEmpty() ? 0 : numbers.getLast(),
+                            claim.token(),
+                            options);
             draft.tick(nowMicros);
             damage.forEach(detail -> draft.found(Kind.OBJECT_ALTERED, detail, false));
             open = new OpenEpoch(epoch, options, latest, draft);

@@ -30,7 +30,8 @@ public record ArchivistOptions(
 
     public ArchivistOptions {
         if (memoryBytes < MEMORY_BYTES_MIN) {
-            throw new IllegalArgumentException("an archivist with " + memoryBytes + " bytes of memory");
+            throw new IllegalArgumentException(
+                    "an archivist with " + memoryBytes + " bytes of memory");
         }
         if (checkPeriodMicros <= 0 || mergePeriodMicros <= 0) {
             throw new IllegalArgumentException("an archivist's periods must be positive");
@@ -49,15 +50,36 @@ public record ArchivistOptions(
     }
 
     public ArchivistOptions withHoleWait(long micros) {
-        return new ArchivistOptions(memoryBytes, micros, sizeBoundBytes, checkPeriodMicros, mergePeriodMicros, graceMicros, slackMicros);
+        return new ArchivistOptions(
+                memoryBytes,
+                micros,
+                sizeBoundBytes,
+                checkPeriodMicros,
+                mergePeriodMicros,
+                graceMicros,
+                slackMicros);
     }
 
     public ArchivistOptions withSizeBound(long bytes) {
-        return new ArchivistOptions(memoryBytes, holeWaitMicros, bytes, checkPeriodMicros, mergePeriodMicros, graceMicros, slackMicros);
+        return new ArchivistOptions(
+                memoryBytes,
+                holeWaitMicros,
+                bytes,
+                checkPeriodMicros,
+                mergePeriodMicros,
+                graceMicros,
+                slackMicros);
     }
 
     public ArchivistOptions withCheckPeriod(long micros) {
-        return new ArchivistOptions(memoryBytes, holeWaitMicros, sizeBoundBytes, micros, mergePeriodMicros, graceMicros, slackMicros);
+        return new ArchivistOptions(
+                memoryBytes,
+                holeWaitMicros,
+                sizeBoundBytes,
+                micros,
+                mergePeriodMicros,
+                graceMicros,
+                slackMicros);
     }
 
     long bufferBytes() {

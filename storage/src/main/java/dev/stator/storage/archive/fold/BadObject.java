@@ -15,8 +15,10 @@ record BadObject(String name, Kind kind, String detail) {
     static BadObject of(IOException e) throws IOException {
         String detail = String.valueOf(e.getMessage());
         return switch (e) {
-            case MissingObjectException missing -> new BadObject(missing.name(), Kind.OBJECT_MISSING, detail);
-            case DamagedObjectException damaged -> new BadObject(damaged.name(), Kind.OBJECT_ALTERED, detail);
+            case MissingObjectException missing ->
+                    new BadObject(missing.name(), Kind.OBJECT_MISSING, detail);
+            case DamagedObjectException damaged ->
+                    new BadObject(damaged.name(), Kind.OBJECT_ALTERED, detail);
             default -> throw e;
         };
     }

@@ -90,7 +90,12 @@ final class Draft {
         findings.closeIf(this::isOver);
         isChanged = false;
         number++;
-        return new Manifest(new Manifest.Head(number, token, nowMicros, fullMergeMicros), folded, layers, histories(), findings.all());
+        return new Manifest(
+                new Manifest.Head(number, token, nowMicros, fullMergeMicros),
+                folded,
+                layers,
+                histories(),
+                findings.all());
     }
 
     // ---- Tables
@@ -115,14 +120,21 @@ final class Draft {
             named.add(table.id());
             isChanged |=
                     tables.computeIfAbsent(table.id(), id -> new DraftTable(id, nowMicros))
-                            .keepFor(TimeUnit.MILLISECONDS.toMicros(table.retentionMillis()), options.sizeBoundBytes(), nowMicros);
+                            .keepFor(
+                                    TimeUnit.MILLISECONDS.toMicros(table.retentionMillis()),
+                                    options.sizeBoundBytes(),
+                                    nowMicros);
         }
         for (DraftTable table : tables.values()) {
             if (!named.contains(table.id()) && !table.hasEnded()) {
                 table.end(nowMicros);
                 isChanged = true;
             }
-            table.pin(assignment.pins().stream().filter(pin -> pin.table().equals(table.id())).map(Pin::micros).toList());
+            table.pin(
+                    assignment.pins().stream()
+                            .filter(pin -> pin.table().equals(table.id()))
+                            .map(Pin::micros)
+                            .toList());
             for (Contradiction contradiction : assignment.contradictions()) {
                 DraftChain chain = table.find(contradiction.group());
                 if (chain != null) {
@@ -138,7 +150,11 @@ final class Draft {
         if (span != null && span.floor() < Rank.ofBase(lsn)) {
             chain.breakAbove(lsn);
             isChanged = true;
-            found(Kind.CONTRADICTED, chain, lsn, "the archive's copy differs from the replicas at LSN " + lsn);
+            found(
+                    Kind.CONTRADICTED,
+                    chain,
+                    lsn,
+                    "the archive's copy differs from the replicas at LSN " + lsn);
         }
     }
 
@@ -203,7 +219,12 @@ final class Draft {
         Layer.Part part = layer.parts().get(index);
         for (DraftTable table : tables.values()) {
             TableId id = table.id();
-            Predicate<KeyRange> isAffected = range -> layer.mayHold(index, LayerKey.of(id, range.from()), LayerKey.endOf(id, range));
+            Predicate<KeyRange> isAffected =
+                    range ->
+                            layer.mayHold(
+                                    index,
+                                    LayerKey.of(id, range.from()),
+                                    LayerKey.endOf(id, range));
             if (isAffected.test(KeyRange.ALL)) {
                 table.distrust(isAffected, part.oldestMicros());
             }
@@ -215,11 +236,15 @@ final class Draft {
 
     /** Records a finding that is open until the chain has a span that reaches an LSN. */
     void found(Kind kind, DraftChain chain, long lsn, String detail) {
-        isChanged |= findings.add(new Finding(kind, nowMicros, Optional.of(chain.group()), lsn, detail, true));
+        isChanged |=
+                findings.add(
+                        new Finding(
+                                kind, nowMicros, Optional.of(chain.group()), lsn, detail, true));
     }
 
     void found(Kind kind, String detail, boolean isOpen) {
-        isChanged |= findings.add(new Finding(kind, nowMicros, Optional.empty(), 0, detail, isOpen));
+        isChanged |=
+                findings.add(new Finding(kind, nowMicros, Optional.empty(), 0, detail, isOpen));
     }
 
     private boolean isOver(Finding finding) {

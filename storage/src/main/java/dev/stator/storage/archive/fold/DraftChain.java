@@ -76,7 +76,16 @@ final class DraftChain {
     Chain toChain() {
         List<Chain.Stretch> stretches = new ArrayList<>();
         ahead.forEach((first, last) -> stretches.add(new Chain.Stretch(first, last)));
-        return new Chain(group, span(), reachedLsn, exactFromLsn, floorMin, stretches, marks, List.copyOf(splits.values()), bases);
+        return new Chain(
+                group,
+                span(),
+                reachedLsn,
+                exactFromLsn,
+                floorMin,
+                stretches,
+                marks,
+                List.copyOf(splits.values()),
+                bases);
     }
 
     GroupId group() {
@@ -160,7 +169,8 @@ final class DraftChain {
         if (settledMicros(mark.lsn()) >= mark.settledMicros()) {
             return;
         }
-        marks.removeIf(other -> other.lsn() >= mark.lsn() && other.settledMicros() <= mark.settledMicros());
+        marks.removeIf(other ->
+                other.lsn() >= mark.lsn() && other.settledMicros() <= mark.settledMicros());
         marks.add(mark);
         marks.sort(Comparator.comparingLong(Chain.Mark::lsn));
         // A child takes over the last mark before its split.

@@ -51,7 +51,8 @@ final class DraftTable {
     TableHistory toHistory() {
         return new TableHistory(
                 id,
-                new TableHistory.Retention(periodMicros, horizonMicros, beganMicros, endedMicros, exceededBytes),
+                new TableHistory.Retention(
+                        periodMicros, horizonMicros, beganMicros, endedMicros, exceededBytes),
                 pins,
                 ended,
                 chains.values().stream().map(DraftChain::toChain).toList());
@@ -89,7 +90,9 @@ final class DraftTable {
 
     /** Lets the children of the splits that a chain has reached go on with its span. */
     void handOver(DraftChain parent) {
-        for (Chain.Split split = parent.takeReachedSplit(); split != null; split = parent.takeReachedSplit()) {
+        for (Chain.Split split = parent.takeReachedSplit();
+                split != null;
+                split = parent.takeReachedSplit()) {
             Span span = Objects.requireNonNull(parent.span());
             long settled = parent.settledMicros(split.lsn() - 1);
             Span upper = new Span(split.childRange(), span.floor(), span.fromMicros(), settled);
@@ -119,7 +122,9 @@ final class DraftTable {
 
     void beginAt(DraftChain chain, ArchiveRecord.BaseEnd base) {
         end(chain.span());
-        chain.begin(new Span(base.range(), Rank.ofBase(base.lsn()), base.validFromMicros(), 0), base.lsn());
+        chain.begin(
+                new Span(base.range(), Rank.ofBase(base.lsn()), base.validFromMicros(), 0),
+                base.lsn());
         handOver(chain);
     }
 
@@ -140,7 +145,10 @@ final class DraftTable {
                 chain.breakAbove(0);
             }
         }
-        ended.replaceAll(span -> isAffected.test(span.range()) ? span.to(Math.min(span.toMicros(), Math.max(0, fromMicros - 1))) : span);
+        ended.replaceAll(span ->
+                isAffected.test(span.range())
+                        ? span.to(Math.min(span.toMicros(), Math.max(0, fromMicros - 1)))
+                        : span);
         ended.removeIf(Span::isEmpty);
     }
 
@@ -170,12 +178,19 @@ final class DraftTable {
 
     /** A moment before the horizon can be pinned only if it was so all along. */
     void pin(Collection<Long> moments) {
-        pins = moments.stream().filter(micros -> micros >= horizonMicros || pins.contains(micros)).distinct().sorted().toList();
+        pins =
+                moments.stream()
+                        .filter(micros -> micros >= horizonMicros || pins.contains(micros))
+                        .distinct()
+                        .sorted()
+                        .toList();
     }
 
     /** Returns whether nothing of the table is needed any more. */
     boolean hasExpired(long nowMicros, long slackMicros) {
-        return hasEnded() && !isPinned() && (isGivenUp() || nowMicros - endedMicros > periodMicros + slackMicros);
+        return hasEnded()
+                && !isPinned()
+                && (isGivenUp() || nowMicros - endedMicros > periodMicros + slackMicros);
     }
 
     /** The horizon follows the settled times too, so that one wrong clock cannot end a window. */
@@ -190,16 +205,19 @@ final class DraftTable {
 
     /** Shortens the window to a share of its length. Its latest moment stays. */
     void shorten(double share) {
-        toHistory().window(0).ifPresent(window -> {
-            long earliest = Math.max(window.earliestMicros(), beganMicros);
-            long length = Math.max(0, window.latestMicros() - earliest);
-            forgetBefore(window.latestMicros() - (long) (length * share));
-        });
+        toHistory()
+                .window(0)
+                .ifPresent(window -> {
+                    long earliest = Math.max(window.earliestMicros(), beganMicros);
+                    long length = Math.max(0, window.latestMicros() - earliest);
+                    forgetBefore(window.latestMicros() - (long) (length * share));
+                });
     }
 
     private void forgetBefore(long micros) {
         horizonMicros = Math.max(horizonMicros, micros);
-        ended.removeIf(span -> span.toMicros() < horizonMicros && pins.stream().noneMatch(span::contains));
+        ended.removeIf(
+                span -> span.toMicros() < horizonMicros && pins.stream().noneMatch(span::contains));
     }
 
     /** Leaves the table out until it is archived anew or the bound of size is another. */

@@ -26,6 +26,9 @@ final class EntryDigests {
     private static final long SECONDS_MAX = 0xFFFF_FFFFL;
     private static final long MIX = 0x9E3779B97F4A7C15L;
 
+    /** Replaces the digest of an entry whose copies differ, so a third copy ends no second span. */
+    private static final long DISPUTED = 0;
+
     /**
      * What is in doubt because two copies differ.
      *
@@ -67,7 +70,10 @@ final class EntryDigests {
      */
     void remember(ArchiveRecord entry, KeyRange range) {
         Chunk chunk = chunkBefore(entry);
-        if (chunk == null || chunk.firstLsn + chunk.count != entry.lsn() || chunk.count == ENTRIES_PER_CHUNK_MAX || !chunk.range.equals(range)) {
+        if (chunk == null
+                || chunk.firstLsn + chunk.count != entry.lsn()
+                || chunk.count == ENTRIES_PER_CHUNK_MAX
+                || !chunk.range.equals(range)) {
             chunk = new Chunk(entry.group(), entry.lsn(), range);
             byGroup.computeIfAbsent(entry.group(), _ -> new TreeMap<>()).put(entry.lsn(), chunk);
             byAge.add(chunk);
@@ -81,10 +87,12 @@ final class EntryDigests {
         while (sizeBytes > bytesMax) {
             Chunk oldest = byAge.removeFirst();
             sizeBytes -= oldest.sizeBytes();
-            byGroup.computeIfPresent(oldest.group, (_, chunks) -> {
-                chunks.remove(oldest.firstLsn, oldest);
-                return chunks.isEmpty() ? null : chunks;
-            });
+            byGroup.computeIfPresent(
+                    oldest.group,
+                    (_, chunks) -> {
+                        chunks.remove(oldest.firstLsn, oldest);
+                        return chunks.isEmpty() ? null : chunks;
+                    });
         }
     }
 
@@ -94,12 +102,16 @@ final class EntryDigests {
         if (chunk == null || copy.lsn() >= chunk.firstLsn + chunk.count) {
             return null;
         }
-        long first = chunk.entries[(int) (copy.lsn() - chunk.firstLsn)];
+        int index = (int) (copy.lsn() - chunk.firstLsn);
+        long first = chunk.entries[index];
         long second = digest(copy);
-        if (first == second) {
+        if (first == second || first == DISPUTED) {
             return null;
         }
-        return new Difference(chunk.range, Math.min(first & SECONDS_MAX, second & SECONDS_MAX) * MICROS_PER_SECOND);
+        chunk.entries[index] = DISPUTED;
+        return new Difference(
+                chunk.range,
+                Math.min(first & SECONDS_MAX, second & SECONDS_MAX) * MICROS_PER_SECOND);
     }
 
     private @Nullable Chunk chunkBefore(ArchiveRecord entry) {
@@ -113,7 +125,10 @@ final class EntryDigests {
         long seconds = SECONDS_MAX;
         if (record instanceof ArchiveRecord.Entry entry) {
             for (Version version : entry.versions()) {
-                hash = mix(mix(hash, version.key().bytes()) + version.timestampMicros(), version.item());
+                hash =
+                        mix(
+                                mix(hash, version.key().bytes()) + version.timestampMicros(),
+                                version.item());
                 seconds = Math.clamp(version.timestampMicros() / MICROS_PER_SECOND, 0, seconds);
             }
         } else if (record instanceof ArchiveRecord.Split split) {

@@ -22,17 +22,26 @@ final class Findings {
     boolean add(Finding finding) {
         boolean isKnown =
                 finding.group().isPresent()
-                        && all.stream().anyMatch(other -> other.isOpen() && other.kind() == finding.kind() && other.group().equals(finding.group()));
+                        && all.stream()
+                                .anyMatch(other ->
+                                        other.isOpen()
+                                                && other.kind() == finding.kind()
+                                                && other.group().equals(finding.group()));
         if (isKnown) {
             return false;
         }
         if (all.size() >= ArchiveStatus.FINDINGS_MAX) {
-            all.remove(all.stream().filter(other -> !other.isOpen()).findFirst().orElse(all.getFirst()));
+            all.remove(
+                    all.stream()
+                            .filter(other -> !other.isOpen())
+                            .findFirst()
+                            .orElse(all.getFirst()));
         }
         return all.add(finding);
     }
 
     void closeIf(Predicate<Finding> isOver) {
-        all.replaceAll(finding -> finding.isOpen() && isOver.test(finding) ? finding.closed() : finding);
+        all.replaceAll(
+                finding -> finding.isOpen() && isOver.test(finding) ? finding.closed() : finding);
     }
 }

@@ -55,7 +55,9 @@ final class Fold {
     boolean step() throws IOException {
         int objects = 0;
         long readBytes = 0;
-        while (objects < OBJECTS_PER_STEP_MAX && readBytes < READ_FACTOR * options.bufferBytes() && !isFull()) {
+        while (objects < OBJECTS_PER_STEP_MAX
+                && readBytes < READ_FACTOR * options.bufferBytes()
+                && !isFull()) {
             LogObjectName name = reading != null ? reading.name() : logs.next();
             if (name == null) {
                 break;
@@ -107,7 +109,10 @@ final class Fold {
         LogObjectName last = bad.kind() == Kind.OBJECT_MISSING ? lastMissingFrom(name) : name;
         if (bad.kind() != Kind.OBJECT_MISSING || !logs.mayBeDeleted(last)) {
             long more = last.sequence() - name.sequence();
-            draft.found(bad.kind(), bad.detail() + (more == 0 ? "" : ", and the next " + more + " too"), false);
+            draft.found(
+                    bad.kind(),
+                    bad.detail() + (more == 0 ? "" : ", and the next " + more + " too"),
+                    false);
         }
         done(last);
     }
@@ -115,11 +120,13 @@ final class Fold {
     private LogObjectName lastMissingFrom(LogObjectName first) throws IOException {
         String name = first.toString();
         long last = logs.vouchedOf(first);
-        for (ObjectStore.Listed next : epoch.store().list(name.substring(0, name.lastIndexOf('/') + 1), name, 1)) {
+        for (ObjectStore.Listed next :
+                epoch.store().list(name.substring(0, name.lastIndexOf('/') + 1), name, 1)) {
             long present = LogObjectName.parse(next.name()).map(LogObjectName::sequence).orElse(0L);
             last = Math.min(last, present - 1);
         }
-        return new LogObjectName(first.cluster(), first.node(), first.run(), Math.max(first.sequence(), last));
+        return new LogObjectName(
+                first.cluster(), first.node(), first.run(), Math.max(first.sequence(), last));
     }
 
     private void take(NodeId node, ArchiveRecord record) {
@@ -168,8 +175,14 @@ final class Fold {
         }
         EntryDigests.Difference difference = digests.compare(entry);
         if (difference != null) {
-            table.distrust(range -> range.intersect(difference.range()).isPresent(), difference.fromMicros());
-            draft.found(Kind.COPIES_DIFFER, chain, entry.lsn(), "two replicas have uploaded different entries for LSN " + entry.lsn());
+            table.distrust(
+                    range -> range.intersect(difference.range()).isPresent(),
+                    difference.fromMicros());
+            draft.found(
+                    Kind.COPIES_DIFFER,
+                    chain,
+                    entry.lsn(),
+                    "two replicas have uploaded different entries for LSN " + entry.lsn());
         }
         return false;
     }
@@ -182,7 +195,9 @@ final class Fold {
         Layer.Id id = writing != null ? writing : draft.newLayerId();
         writing = id;
         try {
-            draft.put(buffer.writeTo(new LayerWriter(epoch, id, options.partBytes()), draft.nowMicros()));
+            draft.put(
+                    buffer.writeTo(
+                            new LayerWriter(epoch, id, options.partBytes()), draft.nowMicros()));
             writing = null;
         } catch (DamagedObjectException e) {
             trash.add(id);

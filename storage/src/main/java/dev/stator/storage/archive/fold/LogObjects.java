@@ -91,12 +91,17 @@ final class LogObjects {
     }
 
     private static long highest(Map<NodeId, List<Uploaded>> uploads, LogObjectName name) {
-        return uploads.getOrDefault(name.node(), List.of()).stream().filter(run -> run.run() == name.run()).mapToLong(Uploaded::sequence).max().orElse(0);
+        return uploads.getOrDefault(name.node(), List.of()).stream()
+                .filter(run -> run.run() == name.run())
+                .mapToLong(Uploaded::sequence)
+                .max()
+                .orElse(0);
     }
 
     /** Returns the object to fold next, or null if there is none. */
     @Nullable LogObjectName next() {
-        for (var nodes : List.of(vouched.tailMap(lastNode, false), vouched.headMap(lastNode, true))) {
+        for (var nodes :
+                List.of(vouched.tailMap(lastNode, false), vouched.headMap(lastNode, true))) {
             for (var node : nodes.entrySet()) {
                 LogObjectName name = firstUnfolded(node.getKey(), node.getValue());
                 if (name != null) {

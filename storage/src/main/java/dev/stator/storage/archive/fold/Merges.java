@@ -54,7 +54,12 @@ final class Merges {
     /** Is told of each merge that ends. */
     private final Consumer<Merge> onMerged;
 
-    Merges(Epoch epoch, ArchivistOptions options, Draft draft, Trash trash, Consumer<Merge> onMerged) {
+    Merges(
+            Epoch epoch,
+            ArchivistOptions options,
+            Draft draft,
+            Trash trash,
+            Consumer<Merge> onMerged) {
         this.epoch = epoch;
         this.options = options;
         this.draft = draft;
@@ -80,7 +85,10 @@ final class Merges {
     private List<Layer> idleLayers() {
         Set<Layer.Id> busy = new HashSet<>();
         running.forEach(merge -> merge.inputs().forEach(layer -> busy.add(layer.id())));
-        return draft.layers().stream().filter(layer -> !busy.contains(layer.id())).sorted(Comparator.comparingLong(Layer::sizeBytes)).toList();
+        return draft.layers().stream()
+                .filter(layer -> !busy.contains(layer.id()))
+                .sorted(Comparator.comparingLong(Layer::sizeBytes))
+                .toList();
     }
 
     /** Returns whether there was something to merge. */
@@ -107,10 +115,11 @@ final class Merges {
     }
 
     private boolean hasLostPart(Merge merge) {
-        return merge.inputs().stream().anyMatch(input -> {
-            Layer present = draft.layer(input.id());
-            return present == null || present.parts().size() != input.parts().size();
-        });
+        return merge.inputs().stream()
+                .anyMatch(input -> {
+                    Layer present = draft.layer(input.id());
+                    return present == null || present.parts().size() != input.parts().size();
+                });
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -130,10 +139,13 @@ final class Merges {
         boolean isFullDue = !idle.isEmpty() && isFullMergeDue();
         if (isFullDue && running.isEmpty()) {
             begin(idle);
-        } else if (running.size() < RUNNING_MAX && (!isFullDue || idle.size() >= IDLE_LAYERS_HIGH)) {
+        } else if (running.size() < RUNNING_MAX
+                && (!isFullDue || idle.size() >= IDLE_LAYERS_HIGH)) {
             List<Layer> tier = tierOf(idle);
             long sizeBytes = tier.stream().mapToLong(Layer::sizeBytes).sum();
-            if (!tier.isEmpty() && (running.isEmpty() || sizeBytes * INTERRUPT_FACTOR <= running.getLast().inputBytes())) {
+            if (!tier.isEmpty()
+                    && (running.isEmpty()
+                            || sizeBytes * INTERRUPT_FACTOR <= running.getLast().inputBytes())) {
                 begin(tier);
             }
         }
@@ -142,7 +154,8 @@ final class Merges {
     private boolean isFullMergeDue() {
         long paced = TimeUnit.SECONDS.toMicros(draft.sizeBytes() / FULL_MERGE_BYTES_PER_SECOND);
         return running.stream().noneMatch(Merge::isFull)
-                && draft.nowMicros() - draft.fullMergeMicros() >= Math.max(options.mergePeriodMicros(), paced);
+                && draft.nowMicros() - draft.fullMergeMicros()
+                        >= Math.max(options.mergePeriodMicros(), paced);
     }
 
     /** Returns the smallest layers that are worth a merge, or none. Tiny ones count as equal. */
@@ -150,7 +163,8 @@ final class Merges {
         long tinyBytes = options.partBytes() / INTERRUPT_FACTOR;
         for (int end = INPUTS_MIN; end <= idle.size(); end++) {
             List<Layer> tier = idle.subList(Math.max(0, end - INPUTS_MAX), end);
-            long sum = tier.stream().mapToLong(layer -> Math.max(tinyBytes, layer.sizeBytes())).sum();
+            long sum =
+                    tier.stream().mapToLong(layer -> Math.max(tinyBytes, layer.sizeBytes())).sum();
             if (sum >= GROWTH_MIN * Math.max(tinyBytes, tier.getLast().sizeBytes())) {
                 return tier;
             }
@@ -172,7 +186,9 @@ final class Merges {
         }
         draft.put(merged);
         for (DraftTable table : draft.tables()) {
-            table.chains().forEach(chain -> chain.thinnedBelow(merge.exactFrom().getOrDefault(chain.group(), 0L)));
+            table.chains()
+                    .forEach(chain ->
+                            chain.thinnedBelow(merge.exactFrom().getOrDefault(chain.group(), 0L)));
         }
         if (merge.isFull()) {
             urgent = null;

@@ -86,7 +86,11 @@ final class ObjectCheck {
         }
         Layer layer = current == null ? null : draft.layer(current);
         if (layer == null) {
-            layer = draft.layers().stream().filter(this::isDue).min(Comparator.comparingLong(Layer::checkedMicros)).orElse(null);
+            layer =
+                    draft.layers().stream()
+                            .filter(this::isDue)
+                            .min(Comparator.comparingLong(Layer::checkedMicros))
+                            .orElse(null);
             if (layer == null) {
                 return false;
             }
@@ -99,11 +103,17 @@ final class ObjectCheck {
     }
 
     private boolean isDue(Layer layer) {
-        return demanded.isEmpty() ? Math.abs(draft.nowMicros() - layer.checkedMicros()) >= periodMicros / 2 : demanded.contains(layer.id());
+        return demanded.isEmpty()
+                ? Math.abs(draft.nowMicros() - layer.checkedMicros()) >= periodMicros / 2
+                : demanded.contains(layer.id());
     }
 
     private void checkNextPart(Layer layer) throws IOException {
-        Layer.Part part = layer.parts().stream().filter(each -> each.number() >= nextPart).findFirst().orElse(null);
+        Layer.Part part =
+                layer.parts().stream()
+                        .filter(each -> each.number() >= nextPart)
+                        .findFirst()
+                        .orElse(null);
         if (part == null) {
             draft.put(layer.checkedAt(beganMicros));
             demanded.remove(layer.id());

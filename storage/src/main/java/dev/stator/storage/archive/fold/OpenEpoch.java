@@ -103,7 +103,9 @@ final class OpenEpoch {
         // A task that fails may have changed the draft, which must be published before the next.
         for (int tried = 0; tried < Task.values().length && !draft.isChanged(); tried++) {
             Task task = turn;
-            boolean hasWorked = attempts.computeIfAbsent(task, _ -> new Attempts()).run(() -> run(task), nowMicros);
+            boolean hasWorked =
+                    attempts.computeIfAbsent(task, _ -> new Attempts())
+                            .run(() -> run(task), nowMicros);
             if (task != Task.MERGE || !hasWorked || ++mergeSteps >= merges.stepsPerFold()) {
                 mergeSteps = 0;
                 turn = Task.values()[(task.ordinal() + 1) % Task.values().length];
@@ -147,7 +149,11 @@ final class OpenEpoch {
 
     ArchiveStatus status(Claim claim) {
         String error =
-                Stream.concat(Stream.of(publishing), attempts.values().stream()).map(Attempts::error).filter(text -> !text.isEmpty()).findFirst().orElse("");
+                Stream.concat(Stream.of(publishing), attempts.values().stream())
+                        .map(Attempts::error)
+                        .filter(text -> !text.isEmpty())
+                        .findFirst()
+                        .orElse("");
         return new ArchiveStatus(
                 claim.epoch(),
                 claim.token(),

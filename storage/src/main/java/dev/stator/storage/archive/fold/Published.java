@@ -31,7 +31,8 @@ final class Published {
                         manifest.layers().stream().mapToLong(Layer::sizeBytes).sum(),
                         manifest.folded());
         for (TableHistory table : manifest.tables()) {
-            table.window(head.publishedMicros() - table.retention().periodMicros()).ifPresent(windows::add);
+            table.window(head.publishedMicros() - table.retention().periodMicros())
+                    .ifPresent(windows::add);
         }
     }
 
@@ -66,7 +67,9 @@ final class Published {
 
     /** The window of a table that waits for a base ends in an open gap. */
     List<Window> windows(Predicate<TableId> waitsForBase) {
-        return windows.stream().map(window -> waitsForBase.test(window.table()) ? withOpenGap(window) : window).toList();
+        return windows.stream()
+                .map(window -> waitsForBase.test(window.table()) ? withOpenGap(window) : window)
+                .toList();
     }
 
     private static Window withOpenGap(Window window) {
@@ -77,12 +80,22 @@ final class Published {
 
     List<ArchiveStatus.Finding> findings() {
         return manifest.findings().stream()
-                .map(each -> new ArchiveStatus.Finding(each.kind(), millis(each.foundMicros()), each.group(), each.detail(), each.isOpen()))
+                .map(each ->
+                        new ArchiveStatus.Finding(
+                                each.kind(),
+                                millis(each.foundMicros()),
+                                each.group(),
+                                each.detail(),
+                                each.isOpen()))
                 .toList();
     }
 
     /** Returns a time since which every layer has been written or read. */
     long checkedMillis() {
-        return millis(manifest.layers().stream().mapToLong(Layer::checkedMicros).min().orElse(manifest.head().publishedMicros()));
+        return millis(
+                manifest.layers().stream()
+                        .mapToLong(Layer::checkedMicros)
+                        .min()
+                        .orElse(manifest.head().publishedMicros()));
     }
 }

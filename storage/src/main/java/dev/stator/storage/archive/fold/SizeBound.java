@@ -33,7 +33,9 @@ final class SizeBound {
 
     /** Returns whether a merge of all layers must run at once. */
     boolean needsMerge() {
-        if (!isMergeDue && boundBytes > 0 && draft.sizeBytes() > Math.max(boundBytes / 2, toleratedBytes)) {
+        if (!isMergeDue
+                && boundBytes > 0
+                && draft.sizeBytes() > Math.max(boundBytes / 2, toleratedBytes)) {
             round = 0;
             shorten();
         }
@@ -75,10 +77,14 @@ final class SizeBound {
                 draft.tables().stream()
                         .filter(table -> weights.containsKey(table.id()) && !table.isGivenUp())
                         .filter(table -> !table.isPinned() && !table.id().equals(TableId.NONE))
-                        .sorted(Comparator.comparing((DraftTable table) -> !table.hasEnded()).thenComparingLong(table -> -weights.getOrDefault(table.id(), 0L)))
+                        .sorted(
+                                Comparator.comparing((DraftTable table) -> !table.hasEnded())
+                                        .thenComparingLong(
+                                                table -> -weights.getOrDefault(table.id(), 0L)))
                         .toList();
         double left = excessWeight;
-        if (candidates.stream().mapToLong(table -> weights.getOrDefault(table.id(), 0L)).sum() < left) {
+        if (candidates.stream().mapToLong(table -> weights.getOrDefault(table.id(), 0L)).sum()
+                < left) {
             return false;
         }
         for (DraftTable table : candidates) {
@@ -87,7 +93,8 @@ final class SizeBound {
                 table.giveUp(boundBytes);
                 draft.found(
                         Kind.TOO_LARGE,
-                        "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored".formatted(table.id(), boundBytes),
+                        "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored"
+                                .formatted(table.id(), boundBytes),
                         !table.hasEnded());
             }
         }

@@ -3,6 +3,7 @@ package dev.stator.storage.archive.fold;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.log.LogObjectName;
+import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -37,7 +39,8 @@ final class Sweep {
     private static final long STRAY_KEPT_MICROS = TimeUnit.DAYS.toMicros(3);
     private static final int STRAYS_MAX = 10_000;
     private static final Pattern EPOCH = Pattern.compile("([0-9a-f]{16})/.*");
-    private static final Pattern PART = Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/[0-9a-f]{8}");
+    private static final Pattern PART =
+            Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/[0-9a-f]{8}");
 
     private enum Stage {
         MANIFESTS,
@@ -58,12 +61,22 @@ final class Sweep {
     private long beganMicros;
     private boolean hasOtherEpoch;
 
-    /** When each log object without a voucher was first seen: by the last sweep, and by this one. */
+    /**
+     * When each log object without a voucher was first seen: by the last sweep, and by this one.
+     */
     private Map<String, Long> strays = Map.of();
 
     private Map<String, Long> straysSeen = new HashMap<>();
 
-    Sweep(Epoch epoch, Draft draft, LogObjects logs, Trash trash, Predicate<Layer.Id> isBeingWritten) {
+    /** The last manifest of each other epoch at the last sweep, so a clock that jumps ends none. */
+    private final Map<Long, Long> lastManifests = new HashMap<>();
+
+    Sweep(
+            Epoch epoch,
+            Draft draft,
+            LogObjects logs,
+            Trash trash,
+            Predicate<Layer.Id> isBeingWritten) {
         this.epoch = epoch;
         this.draft = draft;
         this.logs = logs;
@@ -81,7 +94,8 @@ final class Sweep {
                     case MANIFESTS -> sweepManifests();
                     case LAYERS -> sweepPage(epoch.layersPrefix(), this::isOrphanPart);
                     case EPOCHS -> sweepEpoch();
-                    case LOGS -> sweepPage(LogObjectName.prefix(epoch.cluster()), this::isUnneededLog);
+                    case LOGS ->
+                            sweepPage(LogObjectName.prefix(epoch.cluster()), this::isUnneededLog);
                     case DONE -> beginIfDue();
                 };
         if (isStageDone) {
@@ -129,8 +143,13 @@ final class Sweep {
         if (!parts.matches()) {
             return false;
         }
-        Layer.Id id = new Layer.Id(HexFormat.fromHexDigitsToLong(parts.group(1)), HexFormat.fromHexDigitsToLong(parts.group(2)));
-        return id.manifest() <= draft.number() && draft.layer(id) == null && !isBeingWritten.test(id);
+        Layer.Id id =
+                new Layer.Id(
+                        HexFormat.fromHexDigitsToLong(parts.group(1)),
+                        HexFormat.fromHexDigitsToLong(parts.group(2)));
+        return id.manifest() <= draft.number()
+                && draft.layer(id) == null
+                && !isBeingWritten.test(id);
     }
 
     /** Looks at the next folder of the cluster, and returns whether there is none. */
@@ -143,7 +162,12 @@ final class Sweep {
         String rest = next.getFirst().name().substring(cluster.length());
         Matcher folder = EPOCH.matcher(rest);
         if (folder.matches() && !folder.group(1).equals(Epoch.digits(epoch.number()))) {
-            Epoch other = new Epoch(epoch.store(), epoch.seal(), epoch.cluster(), HexFormat.fromHexDigitsToLong(folder.group(1)));
+            Epoch other =
+                    new Epoch(
+                            epoch.store(),
+                            epoch.seal(),
+                            epoch.cluster(),
+                            HexFormat.fromHexDigitsToLong(folder.group(1)));
             if (hasExpired(other)) {
                 trash.addAll(other.prefix(), 0);
             } else {
@@ -159,11 +183,14 @@ final class Sweep {
     /** An epoch whose manifest cannot be read is left to the operator. */
     private boolean hasExpired(Epoch other) throws IOException {
         try {
-            return new Manifests(other)
-                    .latestAbove(0)
-                    .filter(last -> draft.nowMicros() - last.head().publishedMicros() > EPOCH_KEPT_MICROS)
-                    .filter(last -> last.tables().stream().allMatch(table -> table.pins().isEmpty()))
-                    .isPresent();
+            Manifest last = new Manifests(other).latestAbove(0).orElse(null);
+            if (last == null) {
+                return false;
+            }
+            Long before = lastManifests.put(other.number(), last.head().number());
+            return Objects.equals(before, last.head().number())
+                    && draft.nowMicros() - last.head().publishedMicros() > EPOCH_KEPT_MICROS
+                    && last.tables().stream().allMatch(table -> table.pins().isEmpty());
         } catch (DamagedObjectException | WrongKeyException _) {
             return false;
         }

@@ -52,7 +52,10 @@ final class Thinning {
         this.table = table;
         this.exactFrom = exactFrom;
         spans = KeySlices.of(table.spans(), Span::range);
-        chains = KeySlices.of(table.chains().stream().filter(chain -> chain.span() != null).toList(), chain -> spanOf(chain).range());
+        chains =
+                KeySlices.of(
+                        table.chains().stream().filter(chain -> chain.span() != null).toList(),
+                        chain -> spanOf(chain).range());
         for (Chain chain : table.chains()) {
             chain.bases().forEach(base -> partialBases.add(Rank.ofBase(base.lsn())));
             if (chain.span() == null) {
@@ -72,7 +75,10 @@ final class Thinning {
             sliceEnd = LayerKey.endOf(table.id(), new KeyRange(at, spans.higherKey(at)));
             sliceSpans = Objects.requireNonNull(spans.floorEntry(at)).getValue();
             sliceChains = Objects.requireNonNull(chains.floorEntry(at)).getValue();
-            lowestFloor = Math.min(waitingFloor, sliceSpans.stream().mapToLong(Span::floor).min().orElse(0));
+            lowestFloor =
+                    Math.min(
+                            waitingFloor,
+                            sliceSpans.stream().mapToLong(Span::floor).min().orElse(0));
         }
     }
 

@@ -24,7 +24,9 @@ final class Trash {
     private final Epoch epoch;
     private final Draft draft;
     private final Deque<String> names = new ArrayDeque<>();
-    private final PriorityQueue<Prefix> prefixes = new PriorityQueue<>(Comparator.comparingLong(Prefix::dueMicros).thenComparing(Prefix::prefix));
+    private final PriorityQueue<Prefix> prefixes =
+            new PriorityQueue<>(
+                    Comparator.comparingLong(Prefix::dueMicros).thenComparing(Prefix::prefix));
 
     Trash(Epoch epoch, Draft draft) {
         this.epoch = epoch;
@@ -64,8 +66,11 @@ final class Trash {
             epoch.store().delete(names.getFirst());
             names.removeFirst();
         }
-        while (deleted < DELETES_PER_STEP_MAX && !prefixes.isEmpty() && prefixes.element().dueMicros() <= draft.nowMicros()) {
-            List<ObjectStore.Listed> page = epoch.store().list(prefixes.element().prefix(), "", DELETES_PER_STEP_MAX);
+        while (deleted < DELETES_PER_STEP_MAX
+                && !prefixes.isEmpty()
+                && prefixes.element().dueMicros() <= draft.nowMicros()) {
+            List<ObjectStore.Listed> page =
+                    epoch.store().list(prefixes.element().prefix(), "", DELETES_PER_STEP_MAX);
             for (ObjectStore.Listed object : page) {
                 epoch.store().delete(object.name());
             }

@@ -17,7 +17,8 @@ final class VersionBuffer {
     private static final int OVERHEAD_BYTES = 128;
 
     /** Table and hash decide nearly every comparison without a look at the key. */
-    private record Row(long table, long hash, Bytes key, long rank, long timestampMicros, Bytes item) {}
+    private record Row(
+            long table, long hash, Bytes key, long rank, long timestampMicros, Bytes item) {}
 
     private List<Row> rows = new ArrayList<>();
     private long sizeBytes;
@@ -32,7 +33,14 @@ final class VersionBuffer {
             Version version = versions.get(i);
             Bytes key = LayerKey.of(table, version.key());
             Bytes item = Objects.requireNonNullElse(version.item(), Bytes.EMPTY);
-            rows.add(new Row(table.value(), version.key().hash(), key, rank, version.timestampMicros(), item));
+            rows.add(
+                    new Row(
+                            table.value(),
+                            version.key().hash(),
+                            key,
+                            rank,
+                            version.timestampMicros(),
+                            item));
             sizeBytes += OVERHEAD_BYTES + key.size() + item.size();
         }
     }

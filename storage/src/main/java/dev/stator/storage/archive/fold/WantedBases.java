@@ -78,15 +78,21 @@ final class WantedBases {
         for (Partition partition : partitions) {
             DraftChain chain = table.find(partition.group());
             // A log from the first entry on lacks only a mark, which tells its range.
-            if (chain == null || (!chain.hasSpan() && (chain.reachedLsn() == 0 || hasWaited(chain)))) {
+            if (chain == null
+                    || (!chain.hasSpan() && (chain.reachedLsn() == 0 || hasWaited(chain)))) {
                 lacking.add(partition);
             }
         }
         if (!lacking.isEmpty()) {
             // A parent that still has the keys gives them to its child when it reaches the split.
-            var spanned = KeySlices.of(table.chains().stream().filter(DraftChain::hasSpan).toList(), DraftChain::range);
+            var spanned =
+                    KeySlices.of(
+                            table.chains().stream().filter(DraftChain::hasSpan).toList(),
+                            DraftChain::range);
             for (Partition partition : lacking) {
-                if (KeySlices.within(spanned, partition.range()).values().stream().limit(1).allMatch(List::isEmpty)) {
+                if (KeySlices.within(spanned, partition.range()).values().stream()
+                        .limit(1)
+                        .allMatch(List::isEmpty)) {
                     wanted.add(partition.group());
                 }
             }

@@ -72,7 +72,8 @@ public final class MergedLayers {
             spent.removeFirst();
             if (hasVersion) {
                 // A large layer often has several versions in a row, which then pass the queue by.
-                if (spent.isEmpty() && (waiting.isEmpty() || compare(cursor, waiting.element()) <= 0)) {
+                if (spent.isEmpty()
+                        && (waiting.isEmpty() || compare(cursor, waiting.element()) <= 0)) {
                     return cursor;
                 }
                 waiting.add(cursor);

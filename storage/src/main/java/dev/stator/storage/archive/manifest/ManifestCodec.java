@@ -58,7 +58,10 @@ final class ManifestCodec {
         Manifest manifest =
                 new Manifest(
                         new Manifest.Head(
-                                in.readVarint(), in.readFixed64(), in.readVarint(), in.readVarint()),
+                                in.readVarint(),
+                                in.readFixed64(),
+                                in.readVarint(),
+                                in.readVarint()),
                         list(in, () -> folded(in)),
                         list(in, () -> layer(in)),
                         list(in, () -> table(in)),
@@ -69,25 +72,32 @@ final class ManifestCodec {
 
     private static void write(BinaryWriter out, Folded folded) {
         write(out, folded.node());
-        list(out, folded.runs(), run -> {
-            out.writeFixed64(run.run());
-            out.writeVarint(run.sequence());
-        });
+        list(
+                out,
+                folded.runs(),
+                run -> {
+                    out.writeFixed64(run.run());
+                    out.writeVarint(run.sequence());
+                });
     }
 
     private static Folded folded(BinaryReader in) {
-        return new Folded(node(in), list(in, () -> new Uploaded(in.readFixed64(), in.readVarint())));
+        return new Folded(
+                node(in), list(in, () -> new Uploaded(in.readFixed64(), in.readVarint())));
     }
 
     private static void write(BinaryWriter out, Layer layer) {
         out.writeVarint(layer.id().manifest());
         out.writeFixed64(layer.id().serial());
         out.writeBytes(layer.firstBound());
-        list(out, layer.parts(), part -> {
-            out.writeVarint(part.number());
-            out.writeBytes(part.lastBound());
-            numbers(out, part.indexOffset(), part.sizeBytes(), part.oldestMicros());
-        });
+        list(
+                out,
+                layer.parts(),
+                part -> {
+                    out.writeVarint(part.number());
+                    out.writeBytes(part.lastBound());
+                    numbers(out, part.indexOffset(), part.sizeBytes(), part.oldestMicros());
+                });
         out.writeVarint(layer.checkedMicros());
     }
 
@@ -144,15 +154,21 @@ final class ManifestCodec {
         numbers(out, chain.reachedLsn(), chain.exactFromLsn(), chain.floorMin());
         list(out, chain.ahead(), stretch -> numbers(out, stretch.firstLsn(), stretch.lastLsn()));
         list(out, chain.marks(), mark -> numbers(out, mark.lsn(), mark.settledMicros()));
-        list(out, chain.splits(), split -> {
-            numbers(out, split.lsn(), split.child().value());
-            write(out, split.childRange());
-        });
-        list(out, chain.bases(), base -> {
-            write(out, base.node());
-            out.writeFixed64(base.baseId());
-            numbers(out, base.lsn(), base.pages());
-        });
+        list(
+                out,
+                chain.splits(),
+                split -> {
+                    numbers(out, split.lsn(), split.child().value());
+                    write(out, split.childRange());
+                });
+        list(
+                out,
+                chain.bases(),
+                base -> {
+                    write(out, base.node());
+                    out.writeFixed64(base.baseId());
+                    numbers(out, base.lsn(), base.pages());
+                });
     }
 
     private static Chain chain(BinaryReader in) {
@@ -169,7 +185,8 @@ final class ManifestCodec {
     }
 
     private static Chain.PartialBase base(BinaryReader in) {
-        return new Chain.PartialBase(node(in), in.readFixed64(), in.readVarint(), in.readVarint32());
+        return new Chain.PartialBase(
+                node(in), in.readFixed64(), in.readVarint(), in.readVarint32());
     }
 
     private static void write(BinaryWriter out, Span span) {

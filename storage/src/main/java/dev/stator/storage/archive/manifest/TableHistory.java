@@ -55,7 +55,9 @@ public record TableHistory(
         return micros >= retention.horizonMicros() || pins.contains(micros);
     }
 
-    /** Returns the moments from the given one on at which spans cover all keys, if there are any. */
+    /**
+     * Returns the moments from the given one on at which spans cover all keys, if there are any.
+     */
     public Optional<Window> window(long notBeforeMicros) {
         long first = Math.max(notBeforeMicros, retention.horizonMicros());
         List<Gap> uncovered = new ArrayList<>();

@@ -95,7 +95,8 @@ public final class ArchiveReader {
             indexedManifest = manifest.head().number();
             chains.clear();
             for (TableHistory table : manifest.tables()) {
-                table.chains().forEach(chain -> chains.put(chain.group(), new Located(table, chain)));
+                table.chains()
+                        .forEach(chain -> chains.put(chain.group(), new Located(table, chain)));
             }
         }
         return Optional.ofNullable(chains.get(group));

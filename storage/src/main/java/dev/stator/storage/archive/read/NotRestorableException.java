@@ -17,7 +17,9 @@ public final class NotRestorableException extends IOException {
         this.isPending = isPending;
     }
 
-    /** Returns whether the archive has not come so far yet, so that a later manifest may give it. */
+    /**
+     * Returns whether the archive has not come so far yet, so that a later manifest may give it.
+     */
     public boolean isPending() {
         return isPending;
     }

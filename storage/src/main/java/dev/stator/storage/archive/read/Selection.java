@@ -44,7 +44,8 @@ record Selection(
             throws NotRestorableException {
         TableHistory table =
                 manifest.table(id)
-                        .orElseThrow(() -> new NotRestorableException("the archive has no table " + id));
+                        .orElseThrow(
+                                () -> new NotRestorableException("the archive has no table " + id));
         String moment = "the moment " + Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
         if (!table.keeps(micros)) {
             throw new NotRestorableException("the archive no longer keeps " + moment + " of " + id);
@@ -52,12 +53,18 @@ record Selection(
         long ended = table.retention().endedMicros();
         boolean grows =
                 table.retention().exceededBytes() == 0
-                        && (ended == 0 || manifest.head().publishedMicros() < ended + LAST_MARKS_MICROS);
+                        && (ended == 0
+                                || manifest.head().publishedMicros() < ended + LAST_MARKS_MICROS);
         NavigableMap<PlacementKey, Long> floors = new TreeMap<>();
-        SortedMap<PlacementKey, List<Span>> slices = KeySlices.within(KeySlices.of(table.spans(), Span::range), range);
+        SortedMap<PlacementKey, List<Span>> slices =
+                KeySlices.within(KeySlices.of(table.spans(), Span::range), range);
         for (var slice : slices.entrySet()) {
             List<Span> spans = slice.getValue();
-            OptionalLong floor = spans.stream().filter(span -> span.contains(micros)).mapToLong(Span::floor).max();
+            OptionalLong floor =
+                    spans.stream()
+                            .filter(span -> span.contains(micros))
+                            .mapToLong(Span::floor)
+                            .max();
             if (floor.isPresent()) {
                 floors.put(slice.getKey(), floor.getAsLong());
             } else if (!grows || isPassed(spans, micros)) {
@@ -65,14 +72,18 @@ record Selection(
             }
         }
         if (floors.size() < slices.size()) {
-            throw new NotRestorableException("the window of " + id + " has not reached " + moment, true);
+            throw new NotRestorableException(
+                    "the window of " + id + " has not reached " + moment, true);
         }
         return new Selection(id, floors, Long.MAX_VALUE, micros);
     }
 
     /** Returns whether the newest span of a slice begins after the moment. */
     private static boolean isPassed(List<Span> spans, long micros) {
-        return spans.stream().max(Comparator.comparingLong(Span::floor)).filter(span -> span.fromMicros() > micros).isPresent();
+        return spans.stream()
+                .max(Comparator.comparingLong(Span::floor))
+                .filter(span -> span.fromMicros() > micros)
+                .isPresent();
     }
 
     /** Keys that the group has given away since must be in chains that go on from its floor. */
@@ -84,7 +95,9 @@ record Selection(
         }
         for (Chain other : table.chains()) {
             // A child that the chain does not know of yet may have hidden what the LSN needs.
-            if (other.exactFromLsn() > lsn && other.span() != null && other.span().range().intersect(range).isPresent()) {
+            if (other.exactFromLsn() > lsn
+                    && other.span() != null
+                    && other.span().range().intersect(range).isPresent()) {
                 throw notAt(chain.group(), lsn);
             }
         }

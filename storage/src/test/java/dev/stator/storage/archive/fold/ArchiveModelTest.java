@@ -46,19 +46,20 @@ import org.junit.jupiter.api.Test;
  * is restorable again, and the store has nothing but what the manifest names.
  */
 class ArchiveModelTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 12);
+    private static final int SEEDS = Integer.getInteger("stator.seeds", 12);
     private static final int ACTIONS = 1200;
     private static final long SECOND = TestArchive.SECOND;
 
     @Test
     void theReaderGivesWhatWindowsPromiseAndNothingWrong() {
-        Long given = Long.getLong("seed");
+        Long given = Long.getLong("stator.seed");
         long first = given != null ? given : new Random().nextLong();
         for (int i = 0; i < (given != null ? 1 : SEEDS); i++) {
             try {
                 new History(first + i).run();
             } catch (AssertionError | IOException | RuntimeException e) {
-                throw new AssertionError("replay with -Dtest=ArchiveModelTest -Dseed=" + (first + i), e);
+                throw new AssertionError(
+                        "replay with -Dtest=ArchiveModelTest -Dstator.seed=" + (first + i), e);
             }
         }
     }
@@ -66,7 +67,8 @@ class ArchiveModelTest {
     private record Deposed(Archivist archivist, ArchiveAssignment assignment) {}
 
     /** A read that goes on while the archivist merges and deletes. */
-    private record SlowRead(ArchivedItems items, Deque<Map.Entry<PlacementKey, Bytes>> expected, Pin pin) {}
+    private record SlowRead(
+            ArchivedItems items, Deque<Map.Entry<PlacementKey, Bytes>> expected, Pin pin) {}
 
     private static final class History {
         private final Random random;
@@ -93,7 +95,14 @@ class ArchiveModelTest {
                     new TestArchive(
                             new FaultyStore(random),
                             BlockSeal.PLAIN,
-                            new ArchivistOptions(4096L << random.nextInt(4), holeWait, 0, 100 * SECOND, (3 + random.nextInt(40)) * SECOND, random.nextInt(3) * SECOND, 0));
+                            new ArchivistOptions(
+                                    4096L << random.nextInt(4),
+                                    holeWait,
+                                    0,
+                                    100 * SECOND,
+                                    (3 + random.nextInt(40)) * SECOND,
+                                    random.nextInt(3) * SECOND,
+                                    0));
             for (int node = 0; node < TestArchive.NODES; node++) {
                 spools.add(new ArrayDeque<>());
             }
@@ -153,7 +162,8 @@ class ArchiveModelTest {
             ModelTable table = new ModelTable(new TableId(tables.size()), random);
             int count = 1 + random.nextInt(2);
             for (int i = 0; i < count; i++) {
-                table.groups.add(new ModelTable.Group(new GroupId(ids++), 0, KeyRange.segment(i, count)));
+                table.groups.add(
+                        new ModelTable.Group(new GroupId(ids++), 0, KeyRange.segment(i, count)));
                 table.placeholder(table.groups.getLast());
             }
             if (hasLosses && random.nextBoolean()) {
@@ -183,7 +193,8 @@ class ArchiveModelTest {
                 }
                 case 7 -> {
                     archive.restart(node);
-                    group.spooled[node] = Math.max(group.firstLsn, group.spooled[node] - random.nextInt(20));
+                    group.spooled[node] =
+                            Math.max(group.firstLsn, group.spooled[node] - random.nextInt(20));
                 }
                 case 8 -> {
                     // A snapshot has filled the replica. The first node never needs one.
@@ -198,7 +209,11 @@ class ArchiveModelTest {
 
         private void spool(int node, ModelTable.Group group) {
             while (group.spooled[node] < group.lsn()) {
-                spools.get(node).add(List.of(group.log.get((int) (group.spooled[node]++ - group.firstLsn))));
+                spools.get(node)
+                        .add(
+                                List.of(
+                                        group.log.get(
+                                                (int) (group.spooled[node]++ - group.firstLsn))));
             }
         }
 
@@ -206,7 +221,12 @@ class ArchiveModelTest {
             for (ModelTable.Group group : table.groups) {
                 int leader = random.nextInt(4) == 0 ? random.nextInt(TestArchive.NODES) : node;
                 spool(leader, group);
-                spools.get(leader).add(List.of(table.mark(group, archive.nowMicros - random.nextLong(2 * SECOND))));
+                spools.get(leader)
+                        .add(
+                                List.of(
+                                        table.mark(
+                                                group,
+                                                archive.nowMicros - random.nextLong(2 * SECOND))));
             }
         }
 
@@ -233,7 +253,8 @@ class ArchiveModelTest {
                 assertThat(status.findings()).isEmpty();
                 for (Window window : status.windows()) {
                     assertThat(window.gaps()).allMatch(gap -> gap.toMicros() == Gap.OPEN);
-                    assertThat(window.latestMicros()).isGreaterThanOrEqualTo(latestMicros.getOrDefault(window.table(), 0L));
+                    assertThat(window.latestMicros())
+                            .isGreaterThanOrEqualTo(latestMicros.getOrDefault(window.table(), 0L));
                     latestMicros.put(window.table(), window.latestMicros());
                 }
             }
@@ -243,8 +264,13 @@ class ArchiveModelTest {
             List<GroupId> wanted = archive.archivist.status().wantedBases();
             for (ModelTable table : tables) {
                 for (ModelTable.Group group : table.groups) {
-                    boolean isDue = archive.nowMicros - baseOrderedMicros.getOrDefault(group.id, 0L) > 8 * SECOND;
-                    if (hasLosses && isNamed(table) && isDue && (wanted.contains(group.id) || random.nextInt(60) == 0)) {
+                    boolean isDue =
+                            archive.nowMicros - baseOrderedMicros.getOrDefault(group.id, 0L)
+                                    > 8 * SECOND;
+                    if (hasLosses
+                            && isNamed(table)
+                            && isDue
+                            && (wanted.contains(group.id) || random.nextInt(60) == 0)) {
                         baseOrderedMicros.put(group.id, archive.nowMicros);
                         base(node, table, group, random.nextInt(5) > 0);
                     }
@@ -267,6 +293,8 @@ class ArchiveModelTest {
                 case 2 -> spools.get(node).clear();
                 case 3, 4 -> damage(LogObjectName.prefix(TestArchive.CLUSTER));
                 case 5 -> {
+                    // The check reads only what a manifest names, so no merge may be under way.
+                    quiet();
                     damage(archive.epoch().layersPrefix());
                     archive.checkDemand++;
                     assertThat(quiet().check().demandServed()).isEqualTo(archive.checkDemand);
@@ -291,11 +319,25 @@ class ArchiveModelTest {
         /** Nothing shows that the first copy is wrong before the second one is folded. */
         private void uploadWrongCopy(ModelTable table, ModelTable.Group group, int node) {
             table.placeholder(group);
-            PlacementKey key = table.keys.stream().filter(group.range()::contains).findFirst().orElse(group.range().from());
-            Version wrong = new Version(key, archive.nowMicros - random.nextLong(20 * SECOND), Bytes.wrap(new byte[] {2}));
+            PlacementKey key =
+                    table.keys.stream()
+                            .filter(group.range()::contains)
+                            .findFirst()
+                            .orElse(group.range().from());
+            Version wrong =
+                    new Version(
+                            key,
+                            archive.nowMicros - random.nextLong(20 * SECOND),
+                            Bytes.wrap(new byte[] {2}));
             quiet();
-            archive.upload(node, new ArchiveRecord.Entry(group.id, table.id, group.lsn(), List.of(wrong)), group.log.getLast());
-            assertThat(quiet().findings()).anyMatch(finding -> finding.kind() == Kind.COPIES_DIFFER && finding.group().equals(Optional.of(group.id)));
+            archive.upload(
+                    node,
+                    new ArchiveRecord.Entry(group.id, table.id, group.lsn(), List.of(wrong)),
+                    group.log.getLast());
+            assertThat(quiet().findings())
+                    .anyMatch(finding ->
+                            finding.kind() == Kind.COPIES_DIFFER
+                                    && finding.group().equals(Optional.of(group.id)));
         }
 
         /** Lets the archivist do all its work with a store that answers. */
@@ -308,12 +350,15 @@ class ArchiveModelTest {
         }
 
         private long momentOf(Window window) {
-            List<Long> edges = new ArrayList<>(List.of(window.earliestMicros(), window.latestMicros()));
+            List<Long> edges =
+                    new ArrayList<>(List.of(window.earliestMicros(), window.latestMicros()));
             for (Gap gap : window.gaps()) {
                 edges.add(gap.fromMicros() - 1);
                 edges.add(Math.min(gap.toMicros(), window.latestMicros()));
             }
-            return random.nextBoolean() ? any(edges) : random.nextLong(window.earliestMicros(), window.latestMicros() + 1);
+            return random.nextBoolean()
+                    ? any(edges)
+                    : random.nextLong(window.earliestMicros(), window.latestMicros() + 1);
         }
 
         private void pin(ModelTable table) {
@@ -334,10 +379,14 @@ class ArchiveModelTest {
             ArchiveReader reader = archive.reader();
             reader.refresh();
             ArchiveStatus status = archive.archivist.status();
-            List<Long> numbers = new Manifests(archive.epoch()).numbersAbove(status.manifest().number());
+            List<Long> numbers =
+                    new Manifests(archive.epoch()).numbersAbove(status.manifest().number());
             Window window = status.windowOf(table.id).filter(_ -> numbers.isEmpty()).orElse(null);
             for (int i = 0; i < 3; i++) {
-                long micros = window != null && i > 0 ? momentOf(window) : archive.nowMicros - random.nextLong(2 * retentionMicros);
+                long micros =
+                        window != null && i > 0
+                                ? momentOf(window)
+                                : archive.nowMicros - random.nextLong(2 * retentionMicros);
                 verifyAt(reader, table, micros, window != null && window.contains(micros));
             }
             for (Pin pin : archive.pins) {
@@ -348,17 +397,26 @@ class ArchiveModelTest {
             long lsn = random.nextLong(group.firstLsn, group.lsn() + 1);
             KeyRange range = group.rangeAt(lsn);
             try {
-                assertThat(TestArchive.all(reader.atLsn(group.id, range, lsn))).as("%s at LSN %d", group.id, lsn).isEqualTo(table.atLsn(range, lsn));
+                assertThat(TestArchive.all(reader.atLsn(group.id, range, lsn)))
+                        .as("%s at LSN %d", group.id, lsn)
+                        .isEqualTo(table.atLsn(range, lsn));
             } catch (NotRestorableException _) {
-                boolean isPromised = lsns.filter(span -> span.lowest() <= lsn && lsn <= span.reached()).isPresent();
+                boolean isPromised =
+                        lsns.filter(span -> span.lowest() <= lsn && lsn <= span.reached())
+                                .isPresent();
                 assertThat(isPromised && !hasLosses && range.equals(group.range())).isFalse();
             }
         }
 
-        private void verifyAt(ArchiveReader reader, ModelTable table, long micros, boolean isPromised) throws IOException {
-            KeyRange range = random.nextBoolean() ? KeyRange.ALL : new KeyRange(any(table.keys), null);
+        private void verifyAt(
+                ArchiveReader reader, ModelTable table, long micros, boolean isPromised)
+                throws IOException {
+            KeyRange range =
+                    random.nextBoolean() ? KeyRange.ALL : new KeyRange(any(table.keys), null);
             try {
-                assertThat(TestArchive.all(reader.at(table.id, range, micros))).as("%s at %d", table.id, micros).isEqualTo(table.at(range, micros));
+                assertThat(TestArchive.all(reader.at(table.id, range, micros)))
+                        .as("%s at %d", table.id, micros)
+                        .isEqualTo(table.at(range, micros));
             } catch (NotRestorableException e) {
                 assertThat(isPromised).as(e.getMessage()).isFalse();
             }
@@ -368,17 +426,34 @@ class ArchiveModelTest {
             try {
                 if (slowRead == null && !archive.pins.isEmpty()) {
                     Pin pin = archive.pins.getLast();
-                    Epoch faulty = new Epoch(archive.store, archive.seal, TestArchive.CLUSTER, archive.epochNumber);
-                    var expected = tables.get((int) pin.table().value()).at(KeyRange.ALL, pin.micros());
-                    slowRead = new SlowRead(new ArchiveReader(faulty, 0).at(pin.table(), KeyRange.ALL, pin.micros()), new ArrayDeque<>(expected.entrySet()), pin);
+                    Epoch faulty =
+                            new Epoch(
+                                    archive.store,
+                                    archive.seal,
+                                    TestArchive.CLUSTER,
+                                    archive.epochNumber);
+                    var expected =
+                            tables.get((int) pin.table().value()).at(KeyRange.ALL, pin.micros());
+                    slowRead =
+                            new SlowRead(
+                                    new ArchiveReader(faulty, 0)
+                                            .at(pin.table(), KeyRange.ALL, pin.micros()),
+                                    new ArrayDeque<>(expected.entrySet()),
+                                    pin);
                 }
                 for (int i = 0; i < 3 && slowRead != null; i++) {
                     ArchivedItem item = slowRead.items().next();
-                    assertThat(item == null ? null : Map.entry(item.key(), item.item())).isEqualTo(slowRead.expected().poll());
+                    assertThat(item == null ? null : Map.entry(item.key(), item.item()))
+                            .isEqualTo(slowRead.expected().poll());
                     slowRead = item == null ? null : slowRead;
                 }
             } catch (NotRestorableException e) {
-                assertThat(hasLosses || (slowRead != null && !archive.pins.contains(slowRead.pin()))).as(e.getMessage()).isTrue();
+                assertThat(
+                                hasLosses
+                                        || (slowRead != null
+                                                && !archive.pins.contains(slowRead.pin())))
+                        .as(e.getMessage())
+                        .isTrue();
                 slowRead = null;
             } catch (IOException e) {
                 assertThat(e).hasMessage("the store is away");
@@ -390,7 +465,15 @@ class ArchiveModelTest {
             archive.pins.clear();
             List<ModelTable> named = tables.stream().filter(this::isNamed).toList();
             named.forEach(this::name);
-            for (int round = 0; round < 3 + 2 * named.stream().mapToInt(table -> table.groups.size()).max().orElseThrow(); round++) {
+            for (int round = 0;
+                    round
+                            < 3
+                                    + 2
+                                            * named.stream()
+                                                    .mapToInt(table -> table.groups.size())
+                                                    .max()
+                                                    .orElseThrow();
+                    round++) {
                 List<GroupId> wanted = archive.drainAfter(15 * SECOND).wantedBases();
                 for (ModelTable table : named) {
                     for (ModelTable.Group group : table.groups) {
@@ -407,10 +490,11 @@ class ArchiveModelTest {
                 archive.drain();
             }
             ArchiveStatus status = archive.drain();
-            assertThat(status.wantedBases()).isEmpty();
+            assertThat(status.wantedBases()).as("after %s", status.findings()).isEmpty();
             assertThat(status.findings()).noneMatch(ArchiveStatus.Finding::isOpen);
             for (ModelTable table : named) {
-                assertThat(status.windowOf(table.id).orElseThrow().latestMicros()).isGreaterThanOrEqualTo(archive.nowMicros - 2 * SECOND);
+                assertThat(status.windowOf(table.id).orElseThrow().latestMicros())
+                        .isGreaterThanOrEqualTo(archive.nowMicros - 2 * SECOND);
                 verify(table);
             }
             assertOnlyLiveItemsStay(named);
@@ -427,9 +511,16 @@ class ArchiveModelTest {
             }
             ArchiveStatus status = archive.drainAfter(2 * SECOND);
             Manifests manifests = new Manifests(archive.epoch());
-            assertThat(archive.store.sizeBytes(TestArchive.CLUSTER) - archive.store.sizeBytes(manifests.prefix())).isEqualTo(status.manifest().storedBytes());
+            assertThat(
+                            archive.store.sizeBytes(TestArchive.CLUSTER)
+                                    - archive.store.sizeBytes(manifests.prefix()))
+                    .isEqualTo(status.manifest().storedBytes());
             assertThat(manifests.numbersAbove(0)).hasSize(2);
-            MergedLayers versions = new MergedLayers(archive.epoch(), manifests.read(status.manifest().number()).layers(), 0);
+            MergedLayers versions =
+                    new MergedLayers(
+                            archive.epoch(),
+                            manifests.read(status.manifest().number()).layers(),
+                            0);
             int count = 0;
             while (versions.next() != null) {
                 count++;

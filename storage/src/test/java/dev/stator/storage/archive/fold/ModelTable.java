@@ -70,7 +70,10 @@ final class ModelTable {
         String collection = random.nextBoolean() ? "c".repeat(80) : "c";
         for (int i = 4 + random.nextInt(40); i > 0; i--) {
             AttributeValue name = new AttributeValue.S("k" + i);
-            keys.add(random.nextInt(3) == 0 ? PlacementKey.of(new AttributeValue.S(collection), name) : PlacementKey.of(name));
+            keys.add(
+                    random.nextInt(3) == 0
+                            ? PlacementKey.of(new AttributeValue.S(collection), name)
+                            : PlacementKey.of(name));
         }
     }
 
@@ -79,7 +82,10 @@ final class ModelTable {
     }
 
     Group groupOf(PlacementKey key) {
-        return groups.stream().filter(group -> group.range().contains(key)).findFirst().orElseThrow();
+        return groups.stream()
+                .filter(group -> group.range().contains(key))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Changes a key. Like a transaction, it may have any timestamp that is not settled yet. */
@@ -87,13 +93,24 @@ final class ModelTable {
         PlacementKey key = keys.get(random.nextInt(keys.size()));
         Group group = groupOf(key);
         List<Change> ofKey = changes.computeIfAbsent(key, _ -> new ArrayList<>());
-        long micros = Math.max(nowMicros - (random.nextInt(4) == 0 ? random.nextLong(3 * TestArchive.SECOND) : 0), group.settledMicros + 1);
-        micros = Math.max(micros, ofKey.isEmpty() ? 0 : ofKey.getLast().version().timestampMicros() + 1);
+        long micros =
+                Math.max(
+                        nowMicros
+                                - (random.nextInt(4) == 0
+                                        ? random.nextLong(3 * TestArchive.SECOND)
+                                        : 0),
+                        group.settledMicros + 1);
+        micros =
+                Math.max(
+                        micros,
+                        ofKey.isEmpty() ? 0 : ofKey.getLast().version().timestampMicros() + 1);
         byte[] item = new byte[1 + random.nextInt(100)];
         random.nextBytes(item);
-        Version version = new Version(key, micros, random.nextInt(3) == 0 ? null : Bytes.wrap(item));
+        Version version =
+                new Version(key, micros, random.nextInt(3) == 0 ? null : Bytes.wrap(item));
         Version overwritten = new Version(key, micros, Bytes.wrap(new byte[] {1}));
-        List<Version> versions = random.nextInt(20) == 0 ? List.of(overwritten, version) : List.of(version);
+        List<Version> versions =
+                random.nextInt(20) == 0 ? List.of(overwritten, version) : List.of(version);
         group.log.add(new ArchiveRecord.Entry(group.id, id, group.lsn() + 1, versions));
         group.maxMicros = Math.max(group.maxMicros, micros);
         ofKey.add(new Change(group.lsn(), version));
@@ -109,7 +126,8 @@ final class ModelTable {
         KeyRange range = parent.range();
         if (!at.equals(range.from())) {
             Group child = new Group(childId, parent.lsn() + 1, new KeyRange(at, range.to()));
-            parent.log.add(new ArchiveRecord.Split(parent.id, id, child.firstLsn, childId, child.range()));
+            parent.log.add(
+                    new ArchiveRecord.Split(parent.id, id, child.firstLsn, childId, child.range()));
             parent.rangeFrom.put(parent.lsn(), new KeyRange(range.from(), at));
             child.settledMicros = parent.settledMicros;
             child.maxMicros = parent.maxMicros;
@@ -119,7 +137,8 @@ final class ModelTable {
 
     ArchiveRecord.Mark mark(Group group, long settledMicros) {
         group.settledMicros = Math.max(group.settledMicros, settledMicros);
-        return new ArchiveRecord.Mark(group.id, id, group.lsn(), group.range(), settledMicros, false);
+        return new ArchiveRecord.Mark(
+                group.id, id, group.lsn(), group.range(), settledMicros, false);
     }
 
     /** Returns the pages and the end of a base. */
@@ -128,9 +147,19 @@ final class ModelTable {
         List<ArchiveRecord> records = new ArrayList<>();
         for (int from = 0; from < items.size(); from += 3) {
             List<Version> page = items.subList(from, Math.min(items.size(), from + 3));
-            records.add(new ArchiveRecord.BasePage(group.id, id, group.lsn(), baseId, records.size(), page));
+            records.add(
+                    new ArchiveRecord.BasePage(
+                            group.id, id, group.lsn(), baseId, records.size(), page));
         }
-        records.add(new ArchiveRecord.BaseEnd(group.id, id, group.lsn(), baseId, records.size(), group.range(), group.maxMicros));
+        records.add(
+                new ArchiveRecord.BaseEnd(
+                        group.id,
+                        id,
+                        group.lsn(),
+                        baseId,
+                        records.size(),
+                        group.range(),
+                        group.maxMicros));
         return records;
     }
 
@@ -145,7 +174,10 @@ final class ModelTable {
     private SortedMap<PlacementKey, Version> versions(KeyRange range, Predicate<Change> counts) {
         SortedMap<PlacementKey, Version> versions = new TreeMap<>();
         changes.forEach((key, ofKey) ->
-                ofKey.reversed().stream().filter(counts).findFirst().map(Change::version)
+                ofKey.reversed().stream()
+                        .filter(counts)
+                        .findFirst()
+                        .map(Change::version)
                         .filter(version -> version.item() != null && range.contains(key))
                         .ifPresent(version -> versions.put(key, version)));
         return versions;

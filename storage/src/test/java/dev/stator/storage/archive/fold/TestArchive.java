@@ -77,7 +77,8 @@ final class TestArchive {
     /** Uploads a log object with a block for each list, and vouches for it. */
     String upload(int node, List<? extends List<? extends ArchiveRecord>> blocks) {
         Uploaded last = uploads.get(node).removeLast();
-        LogObjectName name = new LogObjectName(CLUSTER, node(node), last.run(), last.sequence() + 1);
+        LogObjectName name =
+                new LogObjectName(CLUSTER, node(node), last.run(), last.sequence() + 1);
         LogObjectWriter writer = new LogObjectWriter(name, seal);
         blocks.forEach(writer::add);
         store.objects.create(name.toString(), writer.finish());
@@ -104,7 +105,13 @@ final class TestArchive {
         for (int node = 0; node < NODES; node++) {
             vouched.add(new Vouched(node(node), uploads.get(node)));
         }
-        return new ArchiveAssignment(new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed), vouched, List.copyOf(tables.values()), pins, contradictions, checkDemand);
+        return new ArchiveAssignment(
+                new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed),
+                vouched,
+                List.copyOf(tables.values()),
+                pins,
+                contradictions,
+                checkDemand);
     }
 
     boolean step() {
@@ -136,7 +143,9 @@ final class TestArchive {
     static SortedMap<PlacementKey, Bytes> all(ArchivedItems items) throws IOException {
         SortedMap<PlacementKey, Bytes> all = new TreeMap<>();
         for (ArchivedItem item = items.next(); item != null; item = items.next()) {
-            assertThat(all.isEmpty() || all.lastKey().compareTo(item.key()) < 0).as("keys rise").isTrue();
+            assertThat(all.isEmpty() || all.lastKey().compareTo(item.key()) < 0)
+                    .as("keys rise")
+                    .isTrue();
             all.put(item.key(), item.item());
         }
         return all;

@@ -1,0 +1,278 @@
+package dev.stator.storage.archive.fold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.format.ArchiveRecord.Version;
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveReport.Contradiction;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.model.key.KeyRange;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.layer.PartFormat;
+import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
+import dev.stator.storage.archive.read.NotRestorableException;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Holes, findings and windows, one cause at a time. */
+class ArchivistTest {
+    private static final long SECOND = TestArchive.SECOND;
+    private static final long DAY = TestArchive.DAY;
+    private static final long HOLE_WAIT = 120 * SECOND;
+
+    private final FaultyStore store = new FaultyStore(new Random(1));
+    private final TestArchive archive =
+            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+    private final OneGroup log = new OneGroup(archive, 1);
+
+    private long uploadAndFold(long key, String text) {
+        archive.upload(0, log.put(key, text), log.mark());
+        archive.drain();
+        return archive.nowMicros;
+    }
+
+    private List<Kind> findings(boolean areOpen) {
+        return archive.archivist.status().findings().stream()
+                .filter(finding -> finding.isOpen() == areOpen)
+                .map(ArchiveStatus.Finding::kind)
+                .toList();
+    }
+
+    @Test
+    void aHoleBecomesAGapThatABaseEnds() throws IOException {
+        long before = uploadAndFold(1, "a");
+        ArchiveRecord.Entry lost = log.put(1, "b");
+        ArchiveRecord.Entry after = log.put(2, "c");
+        long baseMicros = archive.nowMicros;
+        archive.upload(0, after, log.mark());
+        archive.drain();
+
+        assertThat(archive.drainAfter(HOLE_WAIT - 1).wantedBases()).isEmpty();
+        assertThat(archive.drainAfter(1).wantedBases()).containsExactly(log.group);
+        assertThat(findings(true)).containsExactly(Kind.HOLE);
+        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, Gap.OPEN));
+        assertThatThrownBy(() -> log.textsAt(before + 1))
+                .isInstanceOfSatisfying(
+                        NotRestorableException.class, e -> assertThat(e.isPending()).isTrue());
+
+        archive.upload(1, log.base(lost, after));
+        assertThat(archive.drain().wantedBases()).isEmpty();
+        assertThat(findings(false)).containsExactly(Kind.HOLE);
+        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, baseMicros));
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertThat(log.textsAt(baseMicros)).containsExactly("b", "c");
+        assertThatThrownBy(() -> log.textsAt(before + 1))
+                .isInstanceOfSatisfying(
+                        NotRestorableException.class, e -> assertThat(e.isPending()).isFalse());
+    }
+
+    @Test
+    void aHoleThatIsFilledLateLeavesNoGap() throws IOException {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry late = log.put(1, "b");
+        long lateMicros = archive.nowMicros;
+        ArchiveRecord.Entry after = log.put(2, "c");
+        archive.upload(0, after);
+        archive.drain();
+        assertThat(archive.drainAfter(HOLE_WAIT).wantedBases()).containsExactly(log.group);
+
+        archive.upload(1, late);
+        archive.upload(1, log.base(late, after));
+
+        assertThat(archive.drain().wantedBases()).isEmpty();
+        assertThat(findings(true)).isEmpty();
+        assertThat(log.window().gaps()).isEmpty();
+        assertThat(log.textsAt(lateMicros)).containsExactly("b");
+    }
+
+    @Test
+    void aTableThatReturnsToTheArchiveGetsItsBaseWithoutAnAlarm() {
+        uploadAndFold(1, "a");
+        archive.tables.clear();
+        archive.drain();
+        log.put(1, "not spooled");
+        log.name();
+        archive.upload(0, log.mark());
+
+        ArchiveStatus status = archive.drain();
+
+        assertThat(status.wantedBases()).containsExactly(log.group);
+        assertThat(status.findings()).isEmpty();
+    }
+
+    @Test
+    void copiesThatDifferEndTheWindowBeforeThem() throws IOException {
+        long before = uploadAndFold(1, "a");
+        ArchiveRecord.Entry right = log.put(1, "right");
+        Version wrong = new Version(OneGroup.key(1), archive.nowMicros, OneGroup.item("wrong"));
+        archive.upload(
+                0,
+                new ArchiveRecord.Entry(log.group, log.table, log.lsn, List.of(wrong)),
+                log.mark());
+        archive.drain();
+        archive.upload(1, right);
+
+        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
+        assertThat(findings(true)).containsExactly(Kind.COPIES_DIFFER);
+        assertThat(log.window().latestMicros()).isEqualTo(before + SECOND - 1);
+
+        archive.upload(1, log.base(right));
+        archive.drain();
+        archive.upload(2, right);
+        assertThat(archive.drain().wantedBases()).isEmpty();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
+    }
+
+    @Test
+    void aContradictionIsActedOnOnce() throws IOException {
+        uploadAndFold(1, "wrong");
+        archive.contradictions.add(new Contradiction(log.group, log.lsn));
+        assertThat(archive.drain().windows()).isEmpty();
+        assertThat(findings(true)).containsExactly(Kind.CONTRADICTED);
+
+        log.lsn--;
+        archive.upload(0, log.base(log.put(2, "right")));
+        archive.drain();
+        archive.upload(0, log.mark());
+
+        assertThat(archive.drain().wantedBases()).isEmpty();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
+    }
+
+    @Test
+    void aMarkFromTheFutureIsIgnored() {
+        long settled = uploadAndFold(1, "a");
+        archive.upload(
+                0,
+                new ArchiveRecord.Mark(
+                        log.group, log.table, log.lsn, KeyRange.ALL, settled + DAY, false));
+        archive.drain();
+
+        assertThat(log.window().latestMicros()).isEqualTo(settled);
+    }
+
+    @Test
+    void lostLogObjectsAreOneFindingAndNoGapWhereAReplicaHasTheEntries() throws IOException {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry entry = log.put(2, "b");
+        store.objects.delete(archive.upload(0, entry));
+        store.objects.delete(archive.upload(0, log.mark()));
+        store.flipBit(archive.upload(2, entry));
+        archive.upload(1, entry, log.mark());
+        archive.drain();
+
+        assertThat(findings(false))
+                .containsExactlyInAnyOrder(Kind.OBJECT_MISSING, Kind.OBJECT_ALTERED);
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("a", "b");
+    }
+
+    @Test
+    void everyAlteredByteOfAPartIsFound() throws IOException {
+        uploadAndFold(1, "a");
+        Epoch epoch = archive.epoch();
+        Layer layer = new Manifests(epoch).latestAbove(0).orElseThrow().layers().getFirst();
+        String name = epoch.nameOf(layer.id(), 0);
+        byte[] sound = store.read(name);
+        for (int i = 0; i <= sound.length; i++) {
+            byte[] altered = Arrays.copyOf(sound, Math.max(sound.length, i + 1));
+            altered[i] ^= 1;
+            store.replace(name, altered);
+            assertThatThrownBy(() -> PartFormat.check(epoch, layer.id(), layer.parts().getFirst()))
+                    .as("byte %d", i)
+                    .isInstanceOf(DamagedObjectException.class);
+        }
+    }
+
+    @Test
+    void aMissingPartIsFoundWithinThePeriodAndCostsOnlyTheMomentsThatNeedIt() throws IOException {
+        long first = uploadAndFold(1, "a");
+        OneGroup other = new OneGroup(archive, 2);
+        other.fill(0, 1, 10);
+        long second = uploadAndFold(2, "b");
+        store.objects.delete(store.names(archive.epoch().layersPrefix()).getLast());
+        assertThatThrownBy(() -> log.textsAt(second)).isInstanceOf(MissingObjectException.class);
+
+        archive.drainAfter(DAY / 2);
+        archive.drainAfter(SECOND);
+        ArchiveStatus status = archive.drainAfter(SECOND);
+
+        assertThat(findings(true)).containsExactly(Kind.OBJECT_MISSING);
+        assertThat(status.wantedBases()).containsExactly(log.group);
+        assertThat(log.window().latestMicros()).isEqualTo(second - 1);
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(status.check().checkedMillis()).isGreaterThan((second + DAY / 4) / 1000);
+    }
+
+    @Test
+    void aDemandedCheckReadsTheManifestToo() throws IOException {
+        uploadAndFold(1, "a");
+        store.flipBit(store.names(new Manifests(archive.epoch()).prefix()).getLast());
+        archive.checkDemand = 5;
+
+        assertThat(archive.drain().check().demandServed()).isEqualTo(5);
+        assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("a");
+    }
+
+    @Test
+    void aPinOutlastsTheWindowAndTheTable() throws IOException {
+        long pinned = uploadAndFold(1, "a");
+        long unpinned = uploadAndFold(1, "b");
+        uploadAndFold(1, "c");
+        archive.pins.add(new Pin(log.table, pinned));
+        archive.nowMicros += 2 * DAY;
+        uploadAndFold(1, "d");
+        archive.pins.add(new Pin(log.table, unpinned));
+        archive.tables.clear();
+        archive.drain();
+        archive.drainAfter(2 * DAY);
+
+        assertThat(log.textsAt(pinned)).containsExactly("a");
+        assertThatThrownBy(() -> log.textsAt(unpinned)).hasMessageContaining("no longer keeps");
+
+        archive.pins.clear();
+        archive.drainAfter(DAY);
+        archive.drainAfter(DAY);
+        archive.drainAfter(DAY);
+        assertThat(store.names(archive.epoch().layersPrefix())).isEmpty();
+    }
+
+    @Test
+    void aClockThatJumpsAheadEndsNoWindow() throws IOException {
+        long first = uploadAndFold(1, "a");
+        long second = uploadAndFold(1, "b");
+        archive.drainAfter(100 * DAY);
+        archive.nowMicros = second;
+        uploadAndFold(1, "c");
+
+        assertThat(log.window().contains(first)).isTrue();
+        assertThat(log.textsAt(first)).containsExactly("a");
+    }
+
+    @Test
+    void aStoreThatIsAwayShowsInTheStatusAndCostsNothing() throws IOException {
+        long before = uploadAndFold(1, "a");
+        store.failureRate = 1;
+        uploadAndFold(2, "b");
+        ArchiveStatus away = archive.drainAfter(2 * HOLE_WAIT);
+        assertThat(away.lastError()).isEqualTo("the store is away");
+        assertThat(log.window().latestMicros()).isEqualTo(before);
+
+        store.failureRate = 0;
+        ArchiveStatus back = archive.drainAfter(SECOND);
+        assertThat(back.lastError()).isEmpty();
+        assertThat(back.findings()).isEmpty();
+        assertThat(log.textsAt(before + SECOND)).containsExactly("a", "b");
+    }
+}
