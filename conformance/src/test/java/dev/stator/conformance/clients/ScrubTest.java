@@ -41,133 +41,15 @@ import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
  * Hidden damage in the real files of an embedded cluster, and what {@code stator admin scrub} makes
  * of it.
  */
-class ScrubTest {
-    private static final String TABLE = "orders";
-    private static final int ITEMS = 40;
-
-    @TempDir private Path directory;
-
-    private record Printed(int exitCode, String text) {}
-
-    private static Printed admin(Stator stator, String... words) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        PrintStream printed = new PrintStream(out, true, UTF_8);
-        List<String> all = new ArrayList<>(List.of("admin"));
-        all.addAll(List.of(words));
-        all.addAll(List.of("--endpoint", stator.endpoint().toString()));
-        return new Printed(
-                new ToolsCommand(printed, printed).execute(all.toArray(String[]::new)),
-                out.toString(UTF_8));
+class ScrubTest extends ScrubbedCluster {
+    @Override
+    Stator start() throws Exception {
+        return Stator.start(directory);
     }
 
-    private static String scrubNow(Stator stator, int exitCode) {
-        Printed scrub = admin(stator, "scrub", "--now");
-        assertThat(scrub.exitCode()).as(scrub.text()).isEqualTo(exitCode);
-        return scrub.text();
-    }
-
-    private static KeySchemaElement key(String name) {
-        return KeySchemaElement.builder().attributeName(name).keyType(KeyType.HASH).build();
-    }
-
-    private static AttributeDefinition text(String name) {
-        return AttributeDefinition.builder().attributeName(name).attributeType("S").build();
-    }
-
-    @BeforeEach
-    void fill() throws Exception {
-        try (Stator stator = Stator.start(directory);
-                DynamoDbClient client = stator.client()) {
-            client.createTable(table ->
-                    table.tableName(TABLE)
-                            .billingMode(BillingMode.PAY_PER_REQUEST)
-                            .keySchema(key("id"))
-                            .attributeDefinitions(text("id"), text("owner"))
-                            .streamSpecification(stream ->
-                                    stream.streamEnabled(true)
-                                            .streamViewType(StreamViewType.NEW_IMAGE))
-                            .globalSecondaryIndexes(
-                                    GlobalSecondaryIndex.builder()
-                                            .indexName("by-owner")
-                                            .keySchema(key("owner"))
-                                            .projection(projection ->
-                                                    projection.projectionType(
-                                                            ProjectionType.KEYS_ONLY))
-                                            .build()));
-            await().until(() ->
-                    client.describeTable(table -> table.tableName(TABLE))
-                            .table()
-                            .tableStatusAsString()
-                            .equals("ACTIVE"));
-            for (int i = 0; i < ITEMS; i++) {
-                Map<String, AttributeValue> item =
-                        Map.of(
-                                "id",
-                                AttributeValue.fromS("order " + i),
-                                "owner",
-                                AttributeValue.fromS("owner " + i),
-                                "text",
-                                AttributeValue.fromS("filling ".repeat(50)));
-                client.putItem(put -> put.tableName(TABLE).item(item));
-            }
-            assertThat(scrubNow(stator, 0)).contains("a, b, c, 1 index", "equal: all copies of");
-        }
-    }
-
-    /** Changes the rows of the table, or of its index, behind valid checksums. */
-    private void spoil(
-            String zone, boolean ofIndex, Function<List<StoreWrite.Put>, List<StoreWrite>> change)
-            throws IOException {
-        try (RocksPartitionStore store =
-                RocksPartitionStore.open(
-                        directory.resolve(zone).resolve("store"),
-                        new RocksStoreOptions(8L << 20, 8L << 20))) {
-            List<StoreWrite.Put> rows = new ArrayList<>();
-            store.scan(
-                    new StoreRange(new byte[0], new byte[] {1}),
-                    (key, value) -> {
-                        var item = StoredItem.parse(value).item();
-                        if (item.get("owner") != null && (item.get("text") == null) == ofIndex) {
-                            rows.add(new StoreWrite.Put(key, value));
-                        }
-                        return true;
-                    });
-            assertThat(rows).hasSize(ITEMS);
-            var any = store.appliedPositions().firstEntry();
-            store.write(
-                    List.of(
-                            new StoreBatch(
-                                    any.getKey(),
-                                    any.getValue().appliedLsn(),
-                                    any.getValue().state(),
-                                    change.apply(rows),
-                                    List.of())));
-        }
-    }
-
-    private List<Path> files(String path, String part) throws IOException {
-        try (Stream<Path> files = Files.list(directory.resolve(path))) {
-            return files.filter(file -> file.getFileName().toString().contains(part))
-                    .sorted(Comparator.comparingLong(file -> file.toFile().length()))
-                    .toList();
-        }
-    }
-
-    private List<String> evidence(String zone) throws IOException {
-        List<String> lines = new ArrayList<>();
-        for (Path file : files(zone + "/evidence", ".jsonl")) {
-            lines.addAll(Files.readAllLines(file));
-        }
-        return lines;
-    }
-
-    private static void flipBit(Path path) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            file.seek(file.length() / 3);
-            int before = file.read();
-            file.seek(file.length() / 3);
-            file.write(before ^ 1);
-        }
+    @Override
+    String copies() {
+        return "a, b, c, 1 index";
     }
 
     @Test
@@ -181,7 +63,7 @@ class ScrubTest {
                                 new StoreWrite.Put(rows.get(2).key(), rows.get(3).value()),
                                 new StoreWrite.Put(
                                         StoreRange.after(rows.get(4).key()), rows.get(4).value())));
-        try (Stator stator = Stator.start(directory)) {
+        try (Stator stator = start()) {
             assertThat(scrubNow(stator, 1))
                     .contains("wrong: b differed from two other copies; healed");
             assertThat(evidence("zone-b"))
@@ -202,7 +84,7 @@ class ScrubTest {
         for (String zone : List.of("zone-a", "zone-b", "zone-c")) {
             spoil(zone, true, rows -> List.of(new StoreWrite.Delete(rows.getLast().key())));
         }
-        try (Stator stator = Stator.start(directory)) {
+        try (Stator stator = start()) {
             assertThat(scrubNow(stator, 1))
                     .contains(
                             "wrong: c differed", "index: a global index differs from the items in");
@@ -223,7 +105,7 @@ class ScrubTest {
 
     @Test
     void flippedBitsAreFoundInFilesWhateverTheCacheHolds() throws Exception {
-        try (Stator stator = Stator.start(directory);
+        try (Stator stator = start();
                 DynamoDbClient client = stator.client()) {
             assertThat(client.scan(scan -> scan.tableName(TABLE)).count()).isEqualTo(ITEMS);
             flipBit(files("zone-a/store", ".sst").getLast()); // The scan has cached its blocks.

@@ -1,5 +1,6 @@
 package dev.stator.conformance.clients;
 
+import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
@@ -37,6 +38,16 @@ final class Stator implements AutoCloseable {
                         new DataLocation.Directory(directory),
                         access);
         return new Stator(new ClusterLauncher().start(config));
+    }
+
+    static Stator start(Path directory, ArchiveSettings archive)
+            throws StartException, InterruptedException {
+        EmbeddedConfig config =
+                new EmbeddedConfig(
+                        new Endpoint("127.0.0.1", 0),
+                        new DataLocation.Directory(directory),
+                        ClientAccess.OPEN);
+        return new Stator(new ClusterLauncher().start(config.withArchive(archive)));
     }
 
     /** Starts with a Java property that the server reads at its start. */

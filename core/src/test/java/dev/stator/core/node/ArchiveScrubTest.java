@@ -13,6 +13,8 @@ import dev.stator.core.wire.ScrubState;
 import dev.stator.model.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -168,6 +170,20 @@ class ArchiveScrubTest extends ScrubFixture {
         group.await("the end", () -> leader().scrubState().ended().isPresent());
         assertThat(archiveIn(leader().scrubState())).isEqualTo(Archive.COMPARED);
         assertThat(group.findings).isEmpty();
+    }
+
+    @Test
+    void aPassThatOnlyChecksItsClaimsLogsThatItMoves() {
+        archive.readMillis = 6_000;
+        leaveClaimsUnchecked();
+        archive.uploads = true;
+        Set<Long> logged = new TreeSet<>();
+        group.await("the end", () -> {
+            leader().scrubState().running().ifPresent(pass -> logged.add(pass.bytes()));
+            return leader().scrubState().ended().isPresent();
+        });
+        assertThat(logged).hasSizeGreaterThan(3);
+        assertThat(archiveIn(leader().scrubState())).isEqualTo(Archive.COMPARED);
     }
 
     @Test

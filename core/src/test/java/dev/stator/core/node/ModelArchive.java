@@ -22,6 +22,7 @@ final class ModelArchive {
     /** The outcome of every read, if any. */
     @Nullable Outcome failure;
 
+    long readMillis = 1;
     long reachedLsn;
     long baseLsn;
     int bases;
@@ -53,7 +54,7 @@ final class ModelArchive {
         return new ArchiveCopy() {
             @Override
             public void read(Read read, Collector collector, Consumer<Outcome> then) {
-                node.after(ModelGroup.MILLIS, _ -> then.accept(collect(read, collector)));
+                node.after(readMillis * ModelGroup.MILLIS, _ -> then.accept(collect(read, collector)));
             }
 
             @Override

@@ -103,6 +103,11 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
         return share(heapBytes / nodes, 2, 16 * MIB);
     }
 
+    /** For what the scrub reads of the archive at a time. */
+    public long witnessBytes() {
+        return share(heapBytes / nodes, 1, 8 * MIB);
+    }
+
     /** For the items that were lately written or read. */
     public long itemCacheBytes() {
         return share(heapBytes / nodes, 4, 64 * MIB);

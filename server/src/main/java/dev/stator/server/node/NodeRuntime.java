@@ -27,6 +27,7 @@ import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.NodeScrub;
 import dev.stator.server.runtime.NodeSpool;
+import dev.stator.server.runtime.NodeWitness;
 import dev.stator.server.runtime.OwnReplicas;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.ShardRunner;
@@ -124,7 +125,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.transport = transport;
         this.onFailure = onFailure;
         this.scrub =
-                new NodeScrub(plan.scrub().sharedBy(plan.shards()), files.evidence(), this::nameOf);
+                new NodeScrub(plan.scrub().sharedBy(plan.shards()), files.evidence(), this::nameOf, NodeWitness.of(plan));
         this.spool = plan.archive().filter(_ -> files.hostReplicas()).map(_ -> openSpool());
         this.archive = plan.archive().map(this::openArchive);
         List<EventLoop> loops = new ArrayList<>();
@@ -165,12 +166,16 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     private NodeArchive openArchive(ArchiveAccess access) {
+        NodeWitness witness = scrub.witness().orElseThrow();
         return new NodeArchive(
                 plan.name(),
                 access,
                 plan.memory().archivistBytes(),
-                orders -> spool.ifPresent(own -> own.obey(orders)),
-                () -> spool.map(NodeSpool::report).orElse(ArchiveReport.NONE));
+                orders -> {
+                    spool.ifPresent(own -> own.obey(orders));
+                    witness.obey(orders);
+                },
+                () -> spool.map(NodeSpool::report).orElse(ArchiveReport.NONE).with(witness.doubts()));
     }
 
     /** Returns the node's part in the archive. Any thread may ask it for its report and status. */
@@ -557,6 +562,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         control.close();
         archive.ifPresent(NodeArchive::close);
         fileScrub.close();
+        scrub.witness().ifPresent(NodeWitness::close);
         storage.close();
         spool.ifPresent(NodeSpool::close);
     }

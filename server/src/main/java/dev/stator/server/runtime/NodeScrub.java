@@ -2,12 +2,14 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.replication.NodeId;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
  * What the scrubs of a node's shards share.
  *
  * @param names returns the name of a node
+ * @param witness empty if the node has no archive
  */
 public record NodeScrub(
-        ScrubLimits ofEachShard, Evidence evidence, Function<NodeId, String> names) {}
+        ScrubLimits ofEachShard, Evidence evidence, Function<NodeId, String> names, Optional<NodeWitness> witness) {}

@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.node.port.ArchiveCopy;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.ShardPort;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -167,6 +169,11 @@ final class ShardScrub implements ScrubPort {
                     e.getMessage());
             return false;
         }
+    }
+
+    @Override
+    public Optional<ArchiveCopy> archive() {
+        return scrub.witness().map(witness -> witness.copyFor(shard));
     }
 
     @Override

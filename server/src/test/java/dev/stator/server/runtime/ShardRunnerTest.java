@@ -155,7 +155,7 @@ class ShardRunnerTest {
         @Override
         public Optional<NodeScrub> scrub() {
             return Optional.of(
-                    new NodeScrub(ScrubLimits.DEFAULT, evidence, NodeId::toString));
+                    new NodeScrub(ScrubLimits.DEFAULT, evidence, NodeId::toString, Optional.empty()));
         }
 
         @Override

@@ -16,6 +16,7 @@ final class ArchiveProcess implements ArchivePort {
     private final SplittableRandom random;
     private final ArchivistProcess archivist;
     private final JobProcess jobs;
+    private final WitnessProcess witness;
 
     ArchiveProcess(NodeProcess process, SimulatedArchive archive) {
         this.process = process;
@@ -23,6 +24,11 @@ final class ArchiveProcess implements ArchivePort {
         this.random = process.node().simulation().split();
         this.archivist = new ArchivistProcess(process, archive);
         this.jobs = new JobProcess(process, archive);
+        this.witness = new WitnessProcess(process, archive);
+    }
+
+    WitnessProcess witness() {
+        return witness;
     }
 
     void start() {
@@ -47,11 +53,12 @@ final class ArchiveProcess implements ArchivePort {
     @Override
     public void obey(ArchiveOrders orders) {
         process.spool().orElseThrow().obey(orders);
+        witness.obey(orders);
     }
 
     @Override
     public ArchiveReport report() {
-        return process.spool().orElseThrow().report();
+        return process.spool().orElseThrow().report().with(witness.doubts());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.node.port.ArchiveCopy;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.node.port.SnapshotView;
@@ -9,6 +10,7 @@ import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -55,7 +57,8 @@ public final class SimulatedScrub {
             Consumer<Runnable> afterBatches,
             Supplier<SnapshotView> view,
             Consumer<Runnable> event,
-            BooleanSupplier diskIsFull) {
+            BooleanSupplier diskIsFull,
+            Supplier<Optional<WitnessProcess>> witness) {
         return new ScrubPort() {
             @Override
             public ScrubLimits limits() {
@@ -78,6 +81,11 @@ public final class SimulatedScrub {
                     rows.forEach(row -> evidence.add(row.key()));
                 }
                 event.accept(() -> kept.accept(hasRoom));
+            }
+
+            @Override
+            public Optional<ArchiveCopy> archive() {
+                return witness.get().map(reader -> reader.of(event));
             }
 
             @Override

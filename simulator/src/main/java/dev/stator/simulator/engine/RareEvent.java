@@ -158,6 +158,7 @@ public enum RareEvent {
             "a leader finds that change records are lost, or that an index is in repair"),
     INDEX_REPAIRED("a partition has repaired an index from its items"),
     SCRUB_MET_DAMAGE("the scrub meets a row that fails its checksum"),
+    SCRUB_READ_ARCHIVE("the scrub compares a range with the archive's copy"),
     SCRUB_HEALED("the scrub heals a row that was wrong behind its checksum"),
     OBJECT_STORE_AWAY("a node cannot reach the object store"),
     OBJECT_STORE_ANSWER_LOST("a call to the object store gets no answer"),

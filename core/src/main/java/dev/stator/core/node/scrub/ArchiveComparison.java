@@ -3,8 +3,10 @@ package dev.stator.core.node.scrub;
 import dev.stator.core.node.port.ArchiveCopy.Outcome;
 import dev.stator.core.wire.ScrubFinding;
 import dev.stator.core.wire.ScrubFinding.Kind;
+import dev.stator.core.wire.ScrubMessage.Digest;
 import dev.stator.core.wire.ScrubPass;
 import dev.stator.core.wire.ScrubPass.Archive;
+import dev.stator.core.wire.ScrubState;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import java.util.ArrayDeque;
@@ -30,7 +32,7 @@ final class ArchiveComparison {
     /** How often a pass goes back because a base has replaced the copy that its claims need. */
     private static final int RETURNS_MAX = 2;
 
-    private record Claim(Step step, Bytes from, Bytes to, KeyRange items, Bytes digest) {}
+    private record Claim(Step step, Bytes from, Bytes to, KeyRange items, Digest digest) {}
 
     /** The range of a failed claim, and the key at which the pass goes on afterwards. */
     private record Recheck(Bytes from, Bytes to, Bytes resumeAt) {}
@@ -72,18 +74,26 @@ final class ArchiveComparison {
     }
 
     /** Notes the digest of the items on which the replicas have agreed. */
-    void claim(Step step, Bytes from, Bytes to, Bytes digest) {
+    void claim(Step step, Bytes from, Bytes to, Digest digest) {
         if (takesPart()) {
             step.items(from, to)
                     .ifPresent(items -> claims.add(new Claim(step, from, to, items, digest)));
         }
     }
 
-    /** Returns the key from which a new leader must go on, if it is behind the cursor. */
-    Optional<Bytes> firstUnchecked() {
-        return recheck != null
-                ? Optional.of(recheck.from())
-                : Optional.ofNullable(claims.peek()).map(Claim::from);
+    /** Returns the state of the pass as far as it is checked, from which a new leader goes on. */
+    ScrubState checkedState() {
+        if (recheck == null && claims.isEmpty()) {
+            return progress.state();
+        }
+        Bytes from = recheck != null ? recheck.from() : claims.element().from();
+        long uncheckedBytes = claims.stream().mapToLong(claim -> claim.digest().bytes()).sum();
+        return progress.state()
+                .with(progress.pass().at(new ScrubPass.Cursor(0, from), -uncheckedBytes));
+    }
+
+    boolean hasClaims() {
+        return !claims.isEmpty();
     }
 
     /** Returns whether the next step must wait for the archive. */
@@ -105,7 +115,7 @@ final class ArchiveComparison {
             if (!witness.advance(question, progress.pass().isWanted())) {
                 return;
             }
-            if (question.digest().filter(its -> its.ofItems().equals(first.digest())).isPresent()) {
+            if (question.digest().filter(its -> its.ofItems().equals(first.digest().ofItems())).isPresent()) {
                 claims.remove();
                 checking = null;
             } else if (question.digest().isPresent()

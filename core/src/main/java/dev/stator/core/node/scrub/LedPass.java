@@ -9,6 +9,7 @@ import dev.stator.core.wire.ScrubState;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.NodeId;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,9 @@ final class LedPass {
      * A pass is given up if its entry is not committed in this many leases; it is resumed later.
      */
     private static final int COMMIT_LEASES = 10;
+
+    /** How often a pass that only checks its last claims logs that it has moved. */
+    private static final long MOVED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private enum Phase {
         BETWEEN_STEPS,
@@ -40,6 +44,7 @@ final class LedPass {
     private final IndexComparison indexes;
     private Phase phase = Phase.BETWEEN_STEPS;
     private long commitByNanos;
+    private long loggedNanos;
 
     /** The last entry of the scrub that the replica has taken. */
     private @Nullable Step step;
@@ -72,7 +77,15 @@ final class LedPass {
 
     /** Returns whether the next step may begin. */
     boolean isReady() {
-        return !progress.isPaused() && !archive.holdsBack();
+        return !progress.isPaused() && !waitsForArchive();
+    }
+
+    /** An operator's command gives up unless the log shows that a pass moves. */
+    private boolean waitsForArchive() {
+        return archive.holdsBack()
+                && (shard.nowNanos() - loggedNanos < MOVED_NANOS
+                        || !progress.cursor().key().equals(Digester.END)
+                        || archive.checkedState().equals(replica.partition().scrub()));
     }
 
     /** Compares earlier steps with the archive, also between steps. */
@@ -84,7 +97,7 @@ final class LedPass {
 
     void beginStep() {
         archive.steerCursor();
-        if (archive.holdsBack()) {
+        if (waitsForArchive()) {
             return;
         }
         if (replica.partition().serves() && replica.partition().knowsRows()) {
@@ -95,16 +108,17 @@ final class LedPass {
     }
 
     private void logStep() {
-        boolean isAtEnd = progress.cursor().key().equals(Digester.END);
+        boolean isAtEnd = progress.cursor().key().equals(Digester.END) && !archive.hasClaims();
         if (isAtEnd) {
             archive.finish();
         }
         ScrubState next =
                 isAtEnd && !indexes.moveToNextIndex()
                         ? progress.state().end(shard.port().wallClockMillis())
-                        : archive.firstUnchecked().map(progress::stateAt).orElseGet(progress::state);
+                        : archive.checkedState();
         if (replica.partition().proposeScrub(next, () -> onCommitted(next))) {
             phase = Phase.LOGGING;
+            loggedNanos = shard.nowNanos();
             commitByNanos = shard.nowNanos() + COMMIT_LEASES * shard.timing().leaseNanos();
         } else {
             progress.pause();

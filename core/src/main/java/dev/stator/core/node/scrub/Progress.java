@@ -40,11 +40,6 @@ final class Progress {
         return state;
     }
 
-    /** Returns the state with its cursor at an earlier store key. */
-    ScrubState stateAt(Bytes key) {
-        return state.with(pass().at(new ScrubPass.Cursor(0, key), 0));
-    }
-
     ScrubPass pass() {
         return state.running().orElseThrow();
     }

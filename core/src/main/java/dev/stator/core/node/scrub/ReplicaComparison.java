@@ -168,7 +168,7 @@ final class ReplicaComparison {
         } else {
             copies.values().stream()
                     .findFirst()
-                    .ifPresent(all -> archive.claim(step, progress.cursor().key(), to, all.ofItems()));
+                    .ifPresent(all -> archive.claim(step, progress.cursor().key(), to, all));
             moveTo(to);
         }
     }

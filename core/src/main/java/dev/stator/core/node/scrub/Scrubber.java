@@ -80,7 +80,7 @@ public final class Scrubber {
         this.port = port;
         this.replicas = replicas;
 
-        this.witness = new Witness(shard, port.archive());
+        this.witness = new Witness(shard, port);
         this.copies = new Copies(shard, port, repairs);
         this.nextStepNanos = shard.nowNanos();
         this.nextSearchNanos = shard.nowNanos();

@@ -3,9 +3,9 @@ package dev.stator.core.node.scrub;
 import dev.stator.core.node.context.ShardContext;
 import dev.stator.core.node.port.ArchiveCopy;
 import dev.stator.core.node.port.ArchiveCopy.Outcome;
+import dev.stator.core.node.port.ScrubPort;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.model.key.KeyRange;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -17,13 +17,13 @@ final class Witness {
     private static final long DOUBTED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ShardContext shard;
-    private final Optional<ArchiveCopy> archive;
+    private final ScrubPort port;
     private long doubtedUntilNanos;
     private boolean hasNews;
 
-    Witness(ShardContext shard, Optional<ArchiveCopy> archive) {
+    Witness(ShardContext shard, ScrubPort port) {
         this.shard = shard;
-        this.archive = archive;
+        this.port = port;
         this.doubtedUntilNanos = shard.nowNanos();
     }
 
@@ -33,7 +33,7 @@ final class Witness {
 
     private void read(ArchiveCopy.Read read, Collector collector, Consumer<Outcome> then) {
         Consumer<Outcome> told = then.andThen(_ -> hasNews = true);
-        archive.ifPresentOrElse(
+        port.archive().ifPresentOrElse(
                 copy -> copy.read(read, collector, told), () -> told.accept(Outcome.NOT_ARCHIVED));
     }
 
@@ -63,6 +63,6 @@ final class Witness {
     }
 
     void contradict(Step step) {
-        archive.ifPresent(copy -> copy.contradict(step.partition().group(), step.lsn()));
+        port.archive().ifPresent(copy -> copy.contradict(step.partition().group(), step.lsn()));
     }
 }

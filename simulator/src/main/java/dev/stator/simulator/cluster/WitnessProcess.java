@@ -1,0 +1,90 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.node.port.ArchiveCopy;
+import dev.stator.core.node.port.ArchiveCopy.Outcome;
+import dev.stator.core.partition.PartitionHost.Collector;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.replication.GroupId;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.read.ArchiveReader;
+import dev.stator.storage.archive.witness.ArchiveWitness;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The thread of one run of a node that reads the archive for its scrub. */
+final class WitnessProcess {
+    private static final long READ_BYTES = 1 << 20;
+    private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private final Simulation simulation;
+    private final StepProcess thread;
+    private final ArchiveWitness witness;
+    private final Queue<Runnable> reads = new ArrayDeque<>();
+    private boolean isStarted;
+
+    WitnessProcess(NodeProcess process, SimulatedArchive archive) {
+        this.simulation = process.node().simulation();
+        this.thread = new StepProcess(process, archive.store());
+        String cluster = archive.cluster().toString();
+        this.witness =
+                new ArchiveWitness(
+                        epoch ->
+                                new ArchiveReader(
+                                        new Epoch(thread.store(), archive.seal(), cluster, epoch),
+                                        READ_BYTES),
+                        simulation::nowNanos);
+    }
+
+    void obey(ArchiveOrders orders) {
+        witness.obey(orders);
+    }
+
+    ArchiveReport.Doubts doubts() {
+        return witness.doubts();
+    }
+
+    /**
+     * @param event runs a completion later, as an event of the shard
+     */
+    ArchiveCopy of(Consumer<Runnable> event) {
+        return new ArchiveCopy() {
+            @Override
+            public void read(Read read, Collector collector, Consumer<Outcome> then) {
+                submit(() -> {
+                    Outcome outcome = witness.read(read, collector);
+                    if (outcome == Outcome.READ) {
+                        simulation.happened(RareEvent.SCRUB_READ_ARCHIVE);
+                    }
+                    event.accept(() -> then.accept(outcome));
+                });
+            }
+
+            @Override
+            public void contradict(GroupId group, long lsn) {
+                witness.contradict(group, lsn);
+            }
+        };
+    }
+
+    private void submit(Runnable read) {
+        reads.add(read);
+        if (isStarted) {
+            thread.wake();
+        } else {
+            isStarted = true;
+            thread.start(this::step);
+        }
+    }
+
+    private long step() {
+        if (!reads.isEmpty()) {
+            reads.remove().run();
+        }
+        return reads.isEmpty() ? IDLE_NANOS : 0;
+    }
+}
