@@ -38,17 +38,31 @@ public final class BlockSeal {
     private static final int ENCRYPTION_BYTES = Long.BYTES + ArchiveKey.OVERHEAD_BYTES;
     private static final int ZSTD_LEVEL = 1;
 
+    /** Below zero, Zstandard finds repetitions and leaves out the entropy coding of literals. */
+    private static final int QUICK_ZSTD_LEVEL = -1;
+
     /** A sealed block is at most this much longer than its content. */
     public static final int OVERHEAD_BYTES_MAX = HEAD_BYTES + ENCRYPTION_BYTES + CHECKSUM_BYTES;
 
     private final List<ArchiveKey> keys;
+    private final int zstdLevel;
 
     /** The first key seals. Blocks of every key open, and so do blocks without encryption. */
     public BlockSeal(List<ArchiveKey> keys) {
-        this.keys = List.copyOf(keys);
+        this(keys, ZSTD_LEVEL);
     }
 
-    public boolean encrypts() {
+    private BlockSeal(List<ArchiveKey> keys, int zstdLevel) {
+        this.keys = List.copyOf(keys);
+        this.zstdLevel = zstdLevel;
+    }
+
+    /** Returns a seal with the same keys that is faster and compresses less, for short-lived objects. */
+    public BlockSeal quick() {
+        return new BlockSeal(keys, QUICK_ZSTD_LEVEL);
+    }
+
+    private boolean encrypts() {
         return !keys.isEmpty();
     }
 
@@ -61,7 +75,7 @@ public final class BlockSeal {
         int packedLength =
                 (int)
                         Zstd.compressByteArray(
-                                packed, 0, packed.length, plain, offset, length, ZSTD_LEVEL);
+                                packed, 0, packed.length, plain, offset, length, zstdLevel);
         boolean compressed = packedLength > 0 && packedLength < length;
         ByteBuffer payload =
                 compressed

@@ -40,6 +40,7 @@ class BlockSealTest {
                 assertThat(seal.open(NAME, 5, within.position(4).limit(4 + sealed.length), MAX))
                         .isEqualTo(plain);
             }
+            assertThat(seal.open(NAME, 5, seal.quick().seal(NAME, 5, TEXT), MAX)).isEqualTo(TEXT);
             assertThat(seal.seal(NAME, 5, TEXT)).hasSizeLessThan(TEXT.length / 5);
             assertThat(seal.open(NAME, 5, seal.seal(NAME, 5, TEXT, 2, 6), MAX))
                     .asString(ISO_8859_1)
@@ -51,6 +52,7 @@ class BlockSealTest {
     void onlyAKeyHidesTheContent() {
         assertThat(BlockSeal.PLAIN.seal(NAME, 0, TEXT)).asString(ISO_8859_1).contains("secret");
         assertThat(KEYED.seal(NAME, 0, TEXT)).asString(ISO_8859_1).doesNotContain("secret");
+        assertThat(KEYED.quick().seal(NAME, 0, TEXT)).asString(ISO_8859_1).doesNotContain("secret");
     }
 
     @Test
