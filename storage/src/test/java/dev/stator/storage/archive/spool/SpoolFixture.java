@@ -62,6 +62,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     Spool spool;
     Uploader uploader;
     private Disk directory;
+    private boolean isWoken;
 
     /** Ends the present run, if there is one, without a close, and begins the next. */
     @BeforeEach
@@ -90,9 +91,10 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     void work() {
         try {
             int steps = 0;
-            while (uploader.step(nowNanos) == 0 || uploader.step(nowNanos) == 0) {
+            do {
                 assertThat(++steps).isLessThan(1_000);
-            }
+                isWoken = false;
+            } while (uploader.step(nowNanos) == 0 || isWoken);
         } catch (IOException e) {
             assertThat(uploader.report().spool().lastError()).isEqualTo(e.getMessage());
         }
@@ -179,7 +181,9 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     public void wantsWrite() {}
 
     @Override
-    public void wantsUpload() {}
+    public void wantsUpload() {
+        isWoken = true;
+    }
 
     @Override
     public void lost(String what) {
