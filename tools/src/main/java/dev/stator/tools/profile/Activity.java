@@ -37,6 +37,11 @@ public enum Activity {
     CONSENSUS("consensus", "dev.stator.replication.", "dev.stator.core.node."),
     LOG("log", "dev.stator.storage.wal.", "dev.stator.storage.disk.", "sun.nio.ch.FileDispatcher"),
     STORE("store", "org.rocksdb.", "dev.stator.storage.store.", "dev.stator.core.store."),
+    ARCHIVE(
+            "archive",
+            "dev.stator.storage.archive.",
+            "dev.stator.server.archive.",
+            "com.github.luben.zstd."),
     PARTITION("partition", "dev.stator.core.partition.", "dev.stator.core.format."),
     MESSAGES("messages", "dev.stator.core.wire.", "dev.stator.server.rpc."),
     CONTROL("control plane", "dev.stator.core.autoadmin.", "dev.stator.core.jobs."),

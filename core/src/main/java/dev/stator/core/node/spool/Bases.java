@@ -16,6 +16,9 @@ public final class Bases {
     /** The bytes of items that are read in one tick: 25 MiB a second. */
     private static final long BYTES_A_TICK = 512 << 10;
 
+    /** The part of that rate which a shard with busy clients gives up. */
+    private static final double YIELDED_PART = 0.75;
+
     /** Is told once of each order that has ended. */
     public interface Listener {
         /**
@@ -58,7 +61,8 @@ public final class Bases {
     }
 
     public void onTick() {
-        bytesLeft = Math.min(bytesLeft + BYTES_A_TICK, BYTES_A_TICK);
+        double part = 1 - YIELDED_PART * shard.calls().load(shard.nowNanos());
+        bytesLeft = Math.min(bytesLeft + (long) (part * BYTES_A_TICK), BYTES_A_TICK);
         advance();
     }
 
