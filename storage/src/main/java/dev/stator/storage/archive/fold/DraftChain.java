@@ -183,6 +183,10 @@ final class DraftChain {
         }
     }
 
+    void forgetMarks() {
+        marks.clear();
+    }
+
     /** Returns the next split that the span has reached, and leaves the span the parent's keys. */
     Chain.@Nullable Split takeReachedSplit() {
         if (span == null || splits.isEmpty() || splits.firstKey() > reachedLsn) {

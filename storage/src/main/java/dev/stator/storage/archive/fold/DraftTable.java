@@ -152,6 +152,22 @@ final class DraftTable {
         ended.removeIf(Span::isEmpty);
     }
 
+    /**
+     * The clocks have gone back to about a time, and what lies beyond a limit was ahead. Returns
+     * false if the horizon was: merges may then have dropped what the present needs, so the table
+     * begins anew.
+     */
+    boolean turnBack(long micros, long limitMicros) {
+        ended.replaceAll(span -> span.toMicros() > limitMicros ? span.to(micros) : span);
+        if (horizonMicros <= limitMicros) {
+            return true;
+        }
+        distrust(_ -> true, 0);
+        chains.values().forEach(DraftChain::forgetMarks);
+        horizonMicros = 0;
+        return false;
+    }
+
     /** Returns whether a hole may stem from the time in which the table was not archived. */
     boolean excusesHole(DraftChain chain) {
         return chain.settledMicros(chain.reachedLsn()) < resumedMicros;

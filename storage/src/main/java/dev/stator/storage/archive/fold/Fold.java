@@ -23,6 +23,9 @@ final class Fold {
     /** A leader gives up a promise that its clock has fallen so far behind. */
     private static final long MARK_AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 
+    /** An older mark says nothing about its leader's present clock. */
+    private static final long MARK_AGE_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
+
     /** A step reads at most so many times the buffer's size, since most of it is copies. */
     private static final int READ_FACTOR = 4;
 
@@ -148,9 +151,7 @@ final class Fold {
             }
             case ArchiveRecord.Mark mark -> {
                 table.beginIfWhole(chain, mark.range(), mark.lsn());
-                if (mark.settledMicros() <= draft.nowMicros() + MARK_AHEAD_MICROS_MAX) {
-                    chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
-                }
+                settle(table, chain, mark);
             }
             case ArchiveRecord.BasePage page -> {
                 if (chain.addPage(node, page)) {
@@ -165,6 +166,22 @@ final class Fold {
             }
         }
         table.handOver(chain);
+    }
+
+    /** A fresh mark that agrees with this clock shows that promises beyond both are given up. */
+    private void settle(DraftTable table, DraftChain chain, ArchiveRecord.Mark mark) {
+        long limitMicros = draft.nowMicros() + MARK_AHEAD_MICROS_MAX;
+        long freshMicros = draft.nowMicros() - MARK_AGE_MICROS_MAX;
+        if (mark.settledMicros() > limitMicros) {
+            return;
+        }
+        if (mark.settledMicros() >= freshMicros && chain.settledMicros(Long.MAX_VALUE) > limitMicros) {
+            chain.forgetMarks();
+            if (!table.turnBack(freshMicros, limitMicros)) {
+                draft.found(Kind.HOLE, chain, mark.lsn(), "the clocks were ahead by more than the window, which has ended it");
+            }
+        }
+        chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
     }
 
     /** Notes the first copy of an entry, and compares every other with it. */

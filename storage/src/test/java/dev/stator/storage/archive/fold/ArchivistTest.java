@@ -261,6 +261,37 @@ class ArchivistTest {
     }
 
     @Test
+    void marksOfClocksThatWereAheadAreTakenBack() throws IOException {
+        long first = uploadAndFold(1, "a");
+        archive.nowMicros += DAY / 2;
+        archive.upload(0, log.mark());
+        archive.drain();
+        archive.nowMicros = first;
+
+        long second = uploadAndFold(1, "b");
+
+        assertThat(log.window().latestMicros()).isEqualTo(second);
+        assertThat(log.textsAt(first)).containsExactly("a");
+    }
+
+    @Test
+    void aTableBeginsAnewWhereAllClocksWereAheadByMoreThanItsWindow() throws IOException {
+        long first = uploadAndFold(1, "a");
+        archive.nowMicros += 100 * DAY;
+        archive.upload(0, log.mark());
+        archive.drain();
+        archive.nowMicros = first;
+        ArchiveRecord.Entry entry = log.put(1, "b");
+        archive.upload(0, entry, log.mark());
+
+        assertThat(archive.drain().windows()).isEmpty();
+        assertThat(findings(true)).containsExactly(Kind.HOLE);
+        archive.upload(0, log.base(entry));
+        archive.drain();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("b");
+    }
+
+    @Test
     void aStoreThatIsAwayShowsInTheStatusAndCostsNothing() throws IOException {
         long before = uploadAndFold(1, "a");
         store.failureRate = 1;
