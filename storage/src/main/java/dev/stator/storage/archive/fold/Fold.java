@@ -175,10 +175,15 @@ final class Fold {
         if (mark.settledMicros() > limitMicros) {
             return;
         }
-        if (mark.settledMicros() >= freshMicros && chain.settledMicros(Long.MAX_VALUE) > limitMicros) {
+        if (mark.settledMicros() >= freshMicros
+                && chain.settledMicros(Long.MAX_VALUE) > limitMicros) {
             chain.forgetMarks();
             if (!table.turnBack(freshMicros, limitMicros)) {
-                draft.found(Kind.HOLE, chain, mark.lsn(), "the clocks were ahead by more than the window, which has ended it");
+                draft.found(
+                        Kind.HOLE,
+                        chain,
+                        mark.lsn(),
+                        "the clocks were ahead by more than the window, which has ended it");
             }
         }
         chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
@@ -214,7 +219,8 @@ final class Fold {
         try {
             draft.put(
                     buffer.writeTo(
-                            new LayerWriter(epoch, id, options.partBytes()), draft.nowMicros()));
+                            new LayerWriter(epoch.quick(), id, options.partBytes()),
+                            draft.nowMicros()));
             writing = null;
         } catch (DamagedObjectException e) {
             trash.add(id);

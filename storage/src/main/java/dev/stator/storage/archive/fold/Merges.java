@@ -39,6 +39,9 @@ final class Merges {
     /** On average, merges of all layers write no more than this. */
     private static final long FULL_MERGE_BYTES_PER_SECOND = 1 << 20;
 
+    /** A layer of this size lives long enough to be compressed thoroughly. */
+    private static final long LASTING_BYTES = 1 << 30;
+
     private final Epoch epoch;
     private final ArchivistOptions options;
     private final Draft draft;
@@ -122,23 +125,22 @@ final class Merges {
                 });
     }
 
-    @SuppressWarnings("ReferenceEquality")
     private void abort(Merge merge) {
         running.remove(merge);
         trash.add(merge.id());
-        urgent = urgent == merge ? null : urgent;
+        urgent = merge.equals(urgent) ? null : urgent;
     }
 
     private void choose() {
         if (urgent == null && sizeBound.needsMerge()) {
             List.copyOf(running).forEach(this::abort);
-            urgent = begin(draft.layers());
+            urgent = begin(epoch, draft.layers());
             return;
         }
         List<Layer> idle = idleLayers();
         boolean isFullDue = !idle.isEmpty() && isFullMergeDue();
         if (isFullDue && running.isEmpty()) {
-            begin(idle);
+            begin(epoch, idle);
         } else if (running.size() < RUNNING_MAX
                 && (!isFullDue || idle.size() >= IDLE_LAYERS_HIGH)) {
             List<Layer> tier = tierOf(idle);
@@ -146,7 +148,7 @@ final class Merges {
             if (!tier.isEmpty()
                     && (running.isEmpty()
                             || sizeBytes * INTERRUPT_FACTOR <= running.getLast().inputBytes())) {
-                begin(tier);
+                begin(sizeBytes < LASTING_BYTES ? epoch.quick() : epoch, tier);
             }
         }
     }
@@ -172,8 +174,8 @@ final class Merges {
         return idle.size() >= IDLE_LAYERS_HIGH ? idle.subList(0, INPUTS_MAX) : List.of();
     }
 
-    private Merge begin(List<Layer> inputs) {
-        Merge merge = new Merge(epoch, draft, inputs, options.partBytes());
+    private Merge begin(Epoch target, List<Layer> inputs) {
+        Merge merge = new Merge(target, draft, inputs, options.partBytes());
         running.add(merge);
         return merge;
     }

@@ -25,6 +25,13 @@ public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long numb
         return layersPrefix() + digits(layer.manifest()) + "-" + digits(layer.serial()) + "/";
     }
 
+    /**
+     * Returns the same place with a seal that compresses less and sooner, for short-lived layers.
+     */
+    public Epoch quick() {
+        return new Epoch(store, seal.quick(), cluster, number);
+    }
+
     public String nameOf(Layer.Id layer, int part) {
         return prefixOf(layer) + HexFormat.of().toHexDigits(part);
     }
