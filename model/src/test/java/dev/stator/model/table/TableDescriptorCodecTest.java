@@ -34,6 +34,19 @@ class TableDescriptorCodecTest {
     }
 
     @Test
+    void keepsTheRecoveryAndTheRestore() {
+        TableSettings settings =
+                smallest()
+                        .settings()
+                        .withRecovery(new PointInTimeRecovery(7, 60))
+                        .withRestore(
+                                new Restore(new TableId(3), "source", 70, Restore.Phase.INDEXING));
+        TableDescriptor table = smallest().withSettings(settings);
+        assertThat(TableDescriptorCodec.fromItem(TableDescriptorCodec.toItem(table)))
+                .isEqualTo(table);
+    }
+
+    @Test
     void leavesAloneWhatANewerVersionAdded() {
         SequencedMap<String, AttributeValue> fields =
                 new LinkedHashMap<>(TableDescriptorCodec.toItem(largest()).attributes());

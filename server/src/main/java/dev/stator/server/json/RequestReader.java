@@ -291,11 +291,20 @@ final class RequestReader {
 
     /** A time: seconds since 1970, with a fraction or not; in milliseconds, rounded half up. */
     long timeMillis() {
+        return Math.round(seconds() * 1_000);
+    }
+
+    /** Reads a time, and returns the millisecond in which it lies. */
+    long timeMillisRoundedDown() {
+        return Math.floorDiv(Math.round(seconds() * 1_000_000), 1_000);
+    }
+
+    private double seconds() {
         JsonToken token = parser.currentToken();
         if (!token.isNumeric()) {
             throw notConvertible(token, "Date");
         }
-        return Math.round(parser.getDoubleValue() * 1_000);
+        return parser.getDoubleValue();
     }
 
     private long number(String type) {

@@ -52,7 +52,7 @@ final class RestoreCodec {
                 case "AccountId" -> accountId = in.string();
                 case "TableName" -> tableName = in.string();
                 case "TargetTableName" -> target = in.string();
-                case "RestoreDateTime" -> atMillis = in.timeMillis();
+                case "RestoreDateTime" -> atMillis = in.timeMillisRoundedDown();
                 default -> in.skip();
             }
         }
@@ -106,7 +106,7 @@ final class RestoreCodec {
                 case "SourceTableName" -> sourceName = in.string();
                 case "SourceTableArn" -> sourceArn = in.string();
                 case "TargetTableName" -> target = in.string();
-                case "RestoreDateTime" -> atMillis = in.timeMillis();
+                case "RestoreDateTime" -> atMillis = in.timeMillisRoundedDown();
                 case "UseLatestRestorableTime" -> usesLatest = in.bool();
                 case "BillingModeOverride" ->
                         mode =

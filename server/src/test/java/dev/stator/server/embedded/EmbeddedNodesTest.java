@@ -37,7 +37,8 @@ class EmbeddedNodesTest {
                         ProcessArchive.ofEmbedded(
                                 ArchiveSettings.NONE,
                                 new DataLocation.InMemory(),
-                                MemoryBudget.ofProcess(3)), (_, _, _) -> {});
+                                MemoryBudget.ofProcess(3)),
+                        (_, _, _) -> {});
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

@@ -43,10 +43,7 @@ final class DeletedTableSearch {
         Window system = archive.window(TableId.NONE).orElse(null);
         if (system == null
                 || request.atMillis() < TimeUnit.MICROSECONDS.toMillis(system.earliestMicros())) {
-            found(
-                    new Found(
-                            Optional.empty(),
-                            archive.archivesAll() && system == null ? "it is not open yet" : ""));
+            found(new Found(Optional.empty(), ""));
             return;
         }
         // An earlier record will do, because the table's own window shows whether it lasted.

@@ -1,5 +1,7 @@
 package dev.stator.core.autoadmin.recovery;
 
+import java.util.function.Supplier;
+import dev.stator.model.table.TableId;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
@@ -33,6 +35,14 @@ public final class RecoveryAdmin {
      */
     static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final long OPENING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * For so long after it has begun to be archived, a table may lack a window although all is
+     * well.
+     */
+    private static final long YOUNG_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
     private final AdminContext context;
     private final ArchiveAdmin archive;
     private final TableAdmin tables;
@@ -49,17 +59,15 @@ public final class RecoveryAdmin {
                 withTable(reply, table -> answerWhenSettled(table, deadlineNanos, reply));
         switch (request) {
             case AdminRequest.DescribeRecovery(var accountId, var tableName) ->
-                    context.answerAsLeader(() -> find(accountId, tableName), withWindow);
+                    whenOpen(() -> find(accountId, tableName), withWindow);
             case AdminRequest.ChangeRecovery change ->
-                    context.submit(
-                            new RecoveryTask(context, change, archive::isAvailable, withWindow),
-                            reply);
+                    context.submit(new RecoveryTask(context, change, archive, withWindow), reply);
             case AdminRequest.RestoreTable restore ->
-                    context.answerAsLeader(
+                    whenOpen(
                             () -> find(restore.source().accountId(), restore.source().name()),
                             withTable(reply, source -> restore(restore, source, reply)));
             case AdminRequest.RestoreArchivedTable restore ->
-                    context.answerAsLeader(
+                    whenOpen(
                             () -> find(restore.accountId(), restore.tableName()),
                             found -> restoreAny(restore, found, reply));
         }
@@ -77,6 +85,20 @@ public final class RecoveryAdmin {
                 reply.accept(response);
             }
         };
+    }
+
+    /**
+     * Answers as the leader, after a short wait for the windows where this tenure does not know
+     * them yet.
+     */
+    private void whenOpen(Supplier<AdminResponse> answer, Consumer<AdminResponse> then) {
+        archive.settleUntil(
+                () -> !isOpening(), OPENING_NANOS, () -> context.answerAsLeader(answer, then));
+    }
+
+    private boolean isOpening() {
+        return archive.status().isEmpty()
+                && (archive.isArchived(TableId.NONE) || context.records().epoch().exists());
     }
 
     /** Returns the table, or why the cluster cannot restore it. */
@@ -114,9 +136,16 @@ public final class RecoveryAdmin {
         if (recovery == null) {
             return AdminResponse.Recovery.DISABLED;
         }
+        if (isOpening() && !isYoung(recovery.sinceMillis())) {
+            return new AdminResponse.Failed(RecoveryErrors.notOpen());
+        }
         RestorableTimes times = times(table, recovery.earliestMillis(context.wallMillis()));
         return new AdminResponse.Recovery(
                 recovery.periodDays(), times.earliestMillis(), times.latestMillis());
+    }
+
+    private boolean isYoung(long sinceMillis) {
+        return context.wallMillis() - sinceMillis < YOUNG_MILLIS;
     }
 
     private RestorableTimes times(TableDescriptor table, long floorMillis) {
@@ -164,7 +193,9 @@ public final class RecoveryAdmin {
                                 && found.table().identity().createdAtMillis() > request.atMillis());
         Consumer<AdminResponse> restore =
                 withTable(reply, source -> restore(request, source, reply));
-        if (wasAnother) {
+        if (wasAnother && isOpening()) {
+            reply.accept(new AdminResponse.Failed(RecoveryErrors.notOpen()));
+        } else if (wasAnother) {
             new DeletedTableSearch(context, request, restore).start(archive);
         } else {
             restore.accept(present);
@@ -205,7 +236,12 @@ public final class RecoveryAdmin {
      */
     private Optional<ApiError> refusal(
             TableDescriptor source, RestorableTimes times, long atMillis, long untilMillis) {
-        boolean lacksBase = times.window().isEmpty() && !archive.archivesAll();
+        if (isOpening()) {
+            return Optional.of(RecoveryErrors.notOpen());
+        }
+        boolean lacksBase =
+                times.window().isEmpty()
+                        && !(archive.archivesAll() && isYoung(source.identity().createdAtMillis()));
         return times.refusal(atMillis, untilMillis)
                 .or(() ->
                         lacksBase

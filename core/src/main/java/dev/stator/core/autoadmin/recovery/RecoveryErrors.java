@@ -31,7 +31,9 @@ final class RecoveryErrors {
 
     static ApiError noBaseYet(String tableName) {
         return new ApiError.PointInTimeRecoveryUnavailable(
-                "The archive has no base of table '" + tableName + "' yet. Please retry later");
+                "The archive has no base of table '"
+                        + tableName
+                        + "' yet. Please retry later; 'stator admin archive' shows its state");
     }
 
     static ApiError notFoundAt(String tableName, long atMillis) {
@@ -44,5 +46,15 @@ final class RecoveryErrors {
 
     static ApiError unreadable(String reason) {
         return new ApiError.ServiceUnavailable("The archive cannot be read: " + reason);
+    }
+
+    /** Without its window, the table's latest restorable time would be its earliest. */
+    static ApiError notOpen() {
+        return unreadable("it is not open yet, or its object store does not answer");
+    }
+
+    static ApiError stillNeeded(String tableName) {
+        return new ApiError.ContinuousBackupsUnavailable(
+                "A restore of table " + tableName + " waits for the archive. Please retry later");
     }
 }

@@ -1,5 +1,9 @@
 package dev.stator.core.autoadmin.recovery;
 
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import java.util.Objects;
+import dev.stator.model.table.Restore;
+import dev.stator.model.table.TableId;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.TableRecord;
@@ -13,7 +17,6 @@ import dev.stator.model.table.TableStatus;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -21,16 +24,16 @@ import java.util.function.Consumer;
  */
 final class RecoveryTask extends ClientTask {
     private final ChangeRecovery request;
-    private final BooleanSupplier hasArchive;
+    private final ArchiveAdmin archive;
 
     RecoveryTask(
             AdminContext context,
             ChangeRecovery request,
-            BooleanSupplier hasArchive,
+            ArchiveAdmin archive,
             Consumer<AdminResponse> reply) {
         super(context, reply);
         this.request = request;
-        this.hasArchive = hasArchive;
+        this.archive = archive;
     }
 
     @Override
@@ -42,13 +45,31 @@ final class RecoveryTask extends ClientTask {
             fail(new ApiError.Validation("The recovery period is too long"));
         } else if (records().level() < FeatureLevel.RESTORES) {
             fail(FeatureLevel.NO_RESTORES_YET);
-        } else if (request.periodDays() > 0 && !hasArchive.getAsBoolean()) {
+        } else if (request.periodDays() > 0 && !archive.isAvailable()) {
             fail(RecoveryErrors.NO_ARCHIVE);
         } else if (before.status() == TableStatus.CREATING || before.table().isRestoring()) {
             fail(RecoveryErrors.beingCreated(request.tableName()));
+        } else if (request.periodDays() <= 0 && isAwaited(before.id())) {
+            fail(RecoveryErrors.stillNeeded(request.tableName()));
         } else {
             change(before);
         }
+    }
+
+    /**
+     * Returns whether a restore waits for a moment that the archive would never reach without the
+     * setting.
+     */
+    private boolean isAwaited(TableId source) {
+        return archive.isAvailable()
+                && !archive.archivesAll()
+                && tables().all().stream()
+                        .filter(record -> record.isIn(Restore.Phase.LOADING))
+                        .map(record -> Objects.requireNonNull(record.table().settings().restore()))
+                        .anyMatch(restore ->
+                                restore.source().equals(source)
+                                        && !RestorableTimes.hasReached(
+                                                archive.window(source), restore.atMillis()));
     }
 
     private void change(TableRecord before) {

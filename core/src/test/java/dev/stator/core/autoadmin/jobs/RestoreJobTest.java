@@ -62,6 +62,8 @@ class RestoreJobTest {
     private final Map<NodeId, Node> nodes = new TreeMap<>();
     private List<Window> windows = List.of();
     private long enabledMillis;
+    private boolean isStoreAway;
+    private boolean archivesAll = true;
 
     /** The archivist and the worker of one node. */
     private final class Node implements ArchivePort, JobWorker {
@@ -81,7 +83,7 @@ class RestoreJobTest {
 
         @Override
         public boolean archivesAll() {
-            return true;
+            return archivesAll;
         }
 
         @Override
@@ -116,6 +118,7 @@ class RestoreJobTest {
         @Override
         public Optional<ArchiveStatus> status() {
             return Optional.ofNullable(assignment)
+                    .filter(_ -> !isStoreAway)
                     .map(given ->
                             new ArchiveStatus(
                                     given.claim().epoch(),
@@ -352,6 +355,37 @@ class RestoreJobTest {
                 .contains("lies in a gap");
         assertThat(world.ask(restore(TARGET, enabledMillis + 3_000)))
                 .isInstanceOf(AdminResponse.Table.class);
+    }
+
+    @Test
+    void aTenureThatKnowsNoWindowsRestoresNoOlderMomentAsTheLatest() {
+        isStoreAway = true;
+        world.lead(NODE_B);
+        world.run(1_000);
+        TableDescriptor source = record(SOURCE).table();
+        AdminRequest latest =
+                new AdminRequest.RestoreTable(
+                        source.identity(),
+                        RestoredTables.copyOf(source, TARGET, 0),
+                        Optional.empty());
+        assertThat(refused(latest)).isInstanceOf(ApiError.ServiceUnavailable.class);
+
+        isStoreAway = false;
+        world.ask(latest);
+        assertThat(job().subject())
+                .isEqualTo(new Job.Restoring(ACCOUNT, SOURCE, TARGET, enabledMillis + 8_999));
+    }
+
+    @Test
+    void recoveryStaysEnabledWhileARestoreNeedsItsNextUploads() {
+        archivesAll = false;
+        settleUpTo(enabledMillis - 1_000);
+        world.ask(restore(TARGET, enabledMillis));
+        AdminRequest disable = new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0);
+        assertThat(refused(disable).message()).contains("waits for the archive");
+
+        settleUpTo(enabledMillis + 1);
+        assertThat(world.ask(disable)).isEqualTo(AdminResponse.Recovery.DISABLED);
     }
 
     @Test
