@@ -470,7 +470,10 @@ class RestoreTest {
                                 "restore",
                                 SOURCE,
                                 "--to",
-                                moment.toString(),
+                                "%d.%03d9"
+                                        .formatted(
+                                                moment.getEpochSecond(),
+                                                moment.toEpochMilli() % 1_000),
                                 "--as",
                                 "by-operator",
                                 "--wait"))

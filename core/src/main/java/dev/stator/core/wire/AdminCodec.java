@@ -1,5 +1,6 @@
 package dev.stator.core.wire;
 
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -482,15 +483,8 @@ final class AdminCodec {
 
     private static void write(BinaryWriter writer, AdminResponse response) {
         switch (response) {
-            case AdminResponse.Table(var table, var contents) -> {
-                boolean counted = !contents.equals(TableContents.NONE);
-                writer.writeByte(counted ? TABLE_WITH_CONTENTS : TABLE);
-                Fields.writeTable(writer, table);
-                if (counted) {
-                    Fields.writeContents(writer, contents.table());
-                    Fields.writeMap(writer, contents.indexes(), Fields::writeContents);
-                }
-            }
+            case AdminResponse.Table(var table, var contents) ->
+                    writeTable(writer, table, contents);
             case AdminResponse.Policy(var document, var revisionId) -> {
                 writer.writeByte(POLICY);
                 Fields.writeOptional(writer, document, BinaryWriter::writeString);
@@ -549,6 +543,17 @@ final class AdminCodec {
                 writer.writeByte(NOT_LEADER);
                 Fields.writeOptional(writer, leader, Fields::writeNode);
             }
+        }
+    }
+
+    private static void writeTable(
+            BinaryWriter writer, TableDescriptor table, TableContents contents) {
+        boolean counted = !contents.equals(TableContents.NONE);
+        writer.writeByte(counted ? TABLE_WITH_CONTENTS : TABLE);
+        Fields.writeTable(writer, table);
+        if (counted) {
+            Fields.writeContents(writer, contents.table());
+            Fields.writeMap(writer, contents.indexes(), Fields::writeContents);
         }
     }
 

@@ -75,10 +75,10 @@ final class CreateTableCodec {
                                         in, "keySchema", KEY_LENGTH_MAX, ofKeySchema);
                 case "LocalSecondaryIndexes" ->
                         localIndexes =
-                                IndexReader.local(in, "localSecondaryIndexes", ofLocalIndexes);
+                                IndexReader.local(in, IndexReader.Place.TABLE, ofLocalIndexes);
                 case "GlobalSecondaryIndexes" ->
                         globalIndexes =
-                                IndexReader.global(in, "globalSecondaryIndexes", ofGlobalIndexes);
+                                IndexReader.global(in, IndexReader.Place.TABLE, ofGlobalIndexes);
                 case "Tags" -> tags = TableOptionsReader.tags(in);
                 case "ResourcePolicy" -> resourcePolicy = in.string();
                 default -> readSettingOrSkip(member, in);

@@ -17,29 +17,45 @@ final class IndexReader {
     private static final int LOCAL_KEY_LENGTH_MAX = 2;
     private static final int GLOBAL_KEY_LENGTH_MAX = 8;
 
+    /**
+     * Where a request has its indexes. The service reports their violations in another order in
+     * each place.
+     */
+    enum Place {
+        TABLE("localSecondaryIndexes", "globalSecondaryIndexes"),
+        OVERRIDE("localSecondaryIndexOverride", "globalSecondaryIndexOverride");
+
+        private final String local;
+        private final String global;
+
+        Place(String local, String global) {
+            this.local = local;
+            this.global = global;
+        }
+    }
+
     private IndexReader() {}
 
-    static List<LocalSecondaryIndex> local(RequestReader in, String member, Violations violations) {
+    static List<LocalSecondaryIndex> local(RequestReader in, Place place, Violations violations) {
         List<LocalSecondaryIndex> indexes = new ArrayList<>();
         in.beginList();
         while (in.nextElement()) {
-            String path = member + "." + (indexes.size() + 1) + ".member";
+            String path = place.local + "." + (indexes.size() + 1) + ".member";
             in.beginStructure(Position.VALUE);
-            Parts parts = Parts.read(in, path, LOCAL_KEY_LENGTH_MAX, violations);
+            Parts parts = Parts.read(in, place, path, LOCAL_KEY_LENGTH_MAX, violations);
             indexes.add(
                     new LocalSecondaryIndex(parts.indexName, parts.keySchema, parts.projection));
         }
         return indexes;
     }
 
-    static List<GlobalSecondaryIndex> global(
-            RequestReader in, String member, Violations violations) {
+    static List<GlobalSecondaryIndex> global(RequestReader in, Place place, Violations violations) {
         List<GlobalSecondaryIndex> indexes = new ArrayList<>();
         in.beginList();
         while (in.nextElement()) {
-            String path = member + "." + (indexes.size() + 1) + ".member";
+            String path = place.global + "." + (indexes.size() + 1) + ".member";
             in.beginStructure(Position.VALUE);
-            indexes.add(globalMembers(in, path, violations));
+            indexes.add(globalMembers(in, place, path, violations));
         }
         return indexes;
     }
@@ -65,7 +81,7 @@ final class IndexReader {
             switch (member) {
                 case "Create" -> {
                     in.beginStructure(Position.MEMBER);
-                    create = globalMembers(in, path + ".create", violations);
+                    create = globalMembers(in, Place.TABLE, path + ".create", violations);
                 }
                 case "Update" -> update = throughputUpdate(in, path + ".update", violations);
                 case "Delete" -> delete = indexToDelete(in, path + ".delete", violations);
@@ -112,8 +128,8 @@ final class IndexReader {
     }
 
     private static GlobalSecondaryIndex globalMembers(
-            RequestReader in, String path, Violations violations) {
-        Parts parts = Parts.read(in, path, GLOBAL_KEY_LENGTH_MAX, violations);
+            RequestReader in, Place place, String path, Violations violations) {
+        Parts parts = Parts.read(in, place, path, GLOBAL_KEY_LENGTH_MAX, violations);
         return new GlobalSecondaryIndex(
                 parts.indexName, parts.keySchema, parts.projection, parts.throughput);
     }
@@ -125,7 +141,9 @@ final class IndexReader {
             IndexProjection projection,
             ThroughputSettings throughput) {
 
-        static Parts read(RequestReader in, String path, int keyLengthMax, Violations violations) {
+        static Parts read(
+                RequestReader in, Place place, String path, int keyLengthMax, Violations all) {
+            Violations violations = place == Place.TABLE ? all : new Violations();
             String indexName = null;
             List<KeySchemaElement> keySchema = null;
             IndexProjection projection = null;
@@ -152,9 +170,12 @@ final class IndexReader {
             if (projection == null) {
                 violations.addNull(path + ".projection");
             }
-            MemberConstraints.INDEX_NAME.checkRequired(path, indexName, violations);
+            MemberConstraints.INDEX_NAME.checkRequired(path, indexName, all);
             if (keySchema == null) {
                 violations.addNull(path + ".keySchema");
+            }
+            if (place == Place.OVERRIDE) {
+                all.addAll(violations);
             }
             return new Parts(
                     indexName == null ? "" : indexName,

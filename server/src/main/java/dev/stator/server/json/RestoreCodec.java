@@ -119,10 +119,10 @@ final class RestoreCodec {
                 case "OnDemandThroughputOverride" -> onDemand = ThroughputReader.onDemand(in);
                 case "LocalSecondaryIndexOverride" ->
                         localIndexes =
-                                IndexReader.local(in, "localSecondaryIndexOverride", ofOverrides);
+                                IndexReader.local(in, IndexReader.Place.OVERRIDE, ofOverrides);
                 case "GlobalSecondaryIndexOverride" ->
                         globalIndexes =
-                                IndexReader.global(in, "globalSecondaryIndexOverride", ofOverrides);
+                                IndexReader.global(in, IndexReader.Place.OVERRIDE, ofOverrides);
                 case "SSESpecificationOverride" ->
                         sse = TableOptionsReader.sse(in, "sSESpecificationOverride", ofOverrides);
                 case "VectorIndexOverride" -> {

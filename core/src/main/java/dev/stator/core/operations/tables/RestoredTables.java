@@ -1,5 +1,6 @@
 package dev.stator.core.operations.tables;
 
+import java.util.TreeSet;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.IndexProjection;
 import dev.stator.core.operations.api.KeySchemaElement;
@@ -251,7 +252,7 @@ public final class RestoredTables {
 
     private static boolean projects(SecondaryIndex index, IndexProjection asked) {
         return asked.projectionType().equals(Optional.of(index.projection().type()))
-                && Set.copyOf(asked.nonKeyAttributes().orElse(List.of()))
-                        .equals(Set.copyOf(index.projection().nonKeyAttributes()));
+                && new TreeSet<>(asked.nonKeyAttributes().orElse(List.of()))
+                        .equals(new TreeSet<>(index.projection().nonKeyAttributes()));
     }
 }
