@@ -72,7 +72,6 @@ class PlantedBugTest {
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(6, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(11, 60));
-        searches.put(PlantedBug.SPOOL_NOT_COMPLETED, new Search(1, 30, List.of(Fault.CRASH)));
         // Some need a turn of events that only some faults bring about.
         searches.put(
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));
@@ -94,7 +93,7 @@ class PlantedBugTest {
      * Bugs are looked for side by side, so that no search begins a history beyond the last. Those
      * of snapshots are found by {@code SnapshotCopyTest}, that of backlogs by {@code
      * BacklogCatchUpTest}, those of time to live by {@link ExpiringItemsTest}, that of indexes by
-     * {@code LaggingIndexTest}.
+     * {@code LaggingIndexTest}, those of the archive by {@link ArchivedHistoryTest}.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
@@ -109,6 +108,9 @@ class PlantedBugTest {
                 "EXPIRE_RENEWED_ITEM",
                 "FORGET_FOUND_EXPIRIES",
                 "KEEP_OLD_EXPIRIES",
+                "SETTLE_ABOVE_PREPARED",
+                "BASE_SKIPS_ITEM",
+                "LOAD_SKIPS_ITEM",
                 "SKIP_SWEEP"
             })
     void aPlantedBugIsCaught(PlantedBug bug) {

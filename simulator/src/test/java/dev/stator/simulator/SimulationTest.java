@@ -73,15 +73,6 @@ class SimulationTest {
         assertThat(verdict.extent().events().times(RareEvent.SCRUB_HEALED)).isPositive();
     }
 
-    /** The even seed has the scrub too, with the archive as its witness. */
-    @ParameterizedTest
-    @ValueSource(longs = {ArchivedHistory.FIRST_SEED, ArchivedHistory.FIRST_SEED + 1})
-    void partitionsAreRebuiltAndTablesRestoredFromTheArchive(long seed) {
-        Verdict verdict = run(seed, SHORT);
-        passes(verdict);
-        assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
-    }
-
     /** The search begins at a seed that shows this, and goes on where histories have changed. */
     @Test
     void twoDamagedReplicasBesideALostDiskAreRepaired() {

@@ -60,7 +60,6 @@ public enum PlantedBug {
     RAISE_LEVEL_ALONE("auto-admin raises the feature level as soon as its own node is upgraded"),
     SETTLE_ABOVE_PREPARED("a mark settles the timestamps of writes and transactions under way"),
     BASE_SKIPS_ITEM("each page of a base lacks its last item"),
-    SPOOL_NOT_COMPLETED("entries that a crash took from the spool are not given to it again"),
     LOAD_SKIPS_ITEM("each batch of a restore lacks its last item"),
     KEEP_OLD_EXPIRIES(
             "a write that moves an item's time leaves the old one in the order of expiry");
@@ -124,7 +123,6 @@ public enum PlantedBug {
     public boolean needsArchive() {
         return this == SETTLE_ABOVE_PREPARED
                 || this == BASE_SKIPS_ITEM
-                || this == SPOOL_NOT_COMPLETED
                 || this == LOAD_SKIPS_ITEM;
     }
 

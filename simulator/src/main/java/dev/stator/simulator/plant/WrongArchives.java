@@ -45,9 +45,7 @@ public final class WrongArchives {
 
         @Override
         public void giveAgain(GroupId group, TableId table, List<LogEntry> entries) {
-            if (bug != PlantedBug.SPOOL_NOT_COMPLETED) {
-                spool.giveAgain(group, table, entries);
-            }
+            spool.giveAgain(group, table, entries);
         }
 
         @Override

@@ -1,0 +1,60 @@
+package dev.stator.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Trace;
+import dev.stator.simulator.fault.Fault;
+import dev.stator.simulator.plant.PlantedBug;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Short histories with an archive, and the mistakes that they must show. */
+@Execution(ExecutionMode.CONCURRENT)
+class ArchivedHistoryTest {
+    private static final int SEEDS_MAX = 30;
+    private static final RunOptions SHORT =
+            new RunOptions(
+                    6,
+                    2,
+                    List.of(Fault.values()),
+                    RunOptions.ALL_STRIKES,
+                    PlantedBug.NONE,
+                    Optional.empty(),
+                    OptionalInt.empty());
+
+    /** An even seed has the scrub too, with the archive as its witness. */
+    @ParameterizedTest
+    @ValueSource(longs = {2_000_000})
+    void partitionsAreRebuiltAndTablesRestored(long seed) {
+        Verdict verdict = new SimulationRun(seed, SHORT, new Trace(0, _ -> {})).run();
+
+        assertThat(verdict.violations())
+                .as("./stator-simulator --seed %d --seconds 6 --clients 2", seed)
+                .isEmpty();
+        assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
+    }
+
+    /** Each search begins with a seed that shows the mistake, and goes on where histories change. */
+    @ParameterizedTest
+    @CsvSource({
+        "SETTLE_ABOVE_PREPARED, 11, restores",
+        "BASE_SKIPS_ITEM, 1, archive",
+        "LOAD_SKIPS_ITEM, 1, restores"
+    })
+    void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String checker) {
+        RunOptions options = SHORT.withBug(bug).withFaults(List.of(Fault.CRASH));
+        Optional<Verdict> caught =
+                new SeedSweep(options, 1, true, _ -> {})
+                        .run(firstSeed, firstSeed + SEEDS_MAX - 1, () -> true);
+
+        assertThat(caught).as("%s in %d seeds", bug, SEEDS_MAX).isPresent();
+        assertThat(caught.orElseThrow().violations().getFirst().checker()).isEqualTo(checker);
+    }
+}
