@@ -11,6 +11,8 @@ import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.layer.PartFormat;
@@ -94,6 +96,63 @@ class ArchivistTest {
         assertThat(findings(true)).isEmpty();
         assertThat(log.window().gaps()).isEmpty();
         assertThat(log.textsAt(lateMicros)).containsExactly("b");
+    }
+
+    @Test
+    void aDeleteBeyondAHoleOutlastsAMerge() throws IOException {
+        uploadAndFold(1, "a");
+        ArchiveRecord.Entry late = log.put(2, "b");
+        long deleted = ++archive.nowMicros;
+        Version delete = new Version(OneGroup.key(2), deleted, null);
+        archive.upload(
+                0,
+                new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(delete)),
+                log.mark());
+        archive.drain();
+        assertThat(archive.drainAfter(DAY).manifest().layers()).isEqualTo(1);
+
+        archive.upload(1, late);
+        archive.drain();
+
+        assertThat(log.textsAt(deleted)).containsExactly("a");
+    }
+
+    @Test
+    void aChildTakesOverNoMarkFromAfterItsSplit() {
+        long before = uploadAndFold(1, "a");
+        KeyRange lower = new KeyRange(PlacementKey.FIRST, OneGroup.key(5));
+        archive.nowMicros += SECOND;
+        archive.upload(
+                0,
+                new ArchiveRecord.Mark(log.group, log.table, 2, lower, archive.nowMicros, false),
+                new ArchiveRecord.Split(
+                        log.group,
+                        log.table,
+                        2,
+                        new GroupId(7),
+                        new KeyRange(OneGroup.key(5), null)));
+        archive.drain();
+
+        assertThat(log.window().latestMicros()).isEqualTo(before);
+    }
+
+    @Test
+    void aParentsEntriesWaitForItsBaseAlthoughItsChildHasOne() throws IOException {
+        ArchiveRecord[] parentsBase = log.base(log.put(1, "a"));
+        archive.upload(0, log.put(6, "b"), log.mark());
+        long beforeSplit = archive.nowMicros;
+        KeyRange upper = new KeyRange(OneGroup.key(5), null);
+        archive.upload(
+                0,
+                new ArchiveRecord.BaseEnd(
+                        new GroupId(7), log.table, 9, 1, 0, upper, beforeSplit + SECOND));
+        archive.drain();
+        archive.drainAfter(DAY);
+
+        archive.upload(1, parentsBase);
+        archive.drain();
+
+        assertThat(log.textsAt(beforeSplit)).containsExactly("a", "b");
     }
 
     @Test
