@@ -62,7 +62,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
     }
 
     @Test
-    void theSameWrongRowInTwoReplicasChangesNothingAndInAllThreeGivesABase() throws Exception {
+    void wrongRowsOfTwoOrThreeReplicasAndBadObjectsAreFoundInOnePass() throws Exception {
         for (String zone : List.of("zone-a", "zone-b")) {
             spoil(zone, false, rows -> List.of(stale(rows.getFirst()), stale(rows.getLast())));
         }
@@ -81,13 +81,8 @@ class ArchiveScrubTest extends ScrubbedCluster {
             client.putItem(put -> put.tableName(TABLE).item(first));
             awaitEqual(stator);
             assertThat(admin(stator, "archive").text()).contains("contradicted in group");
-        }
-    }
 
-    @Test
-    void anObjectThatIsAlteredOrMissingIsFoundInOnePass() throws Exception {
-        flipBit(largestLayerObject());
-        try (Stator stator = start()) {
+            flipBit(largestLayerObject());
             assertThat(scrubNow(stator, 1)).contains("object altered", " in the archive; ");
             awaitEqual(stator);
 
