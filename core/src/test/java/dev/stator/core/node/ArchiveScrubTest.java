@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The scrub with an archive that lags behind the log. */
 class ArchiveScrubTest extends ScrubFixture {
@@ -77,6 +79,20 @@ class ArchiveScrubTest extends ScrubFixture {
         group.check(right);
         assertThat(wrong).noneMatch(node -> has(node, 5));
         assertThat(archive.bases).as("bases, which would lose the right row").isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SUPERSEDED, 1", "DAMAGED, 300"})
+    void anArchiveThatHasFailedOneReadStillForbidsAHealing(Outcome failure, int item) {
+        scrub(20_000, 1 << 30);
+        ModelNode right = followers().getFirst();
+        group.nodes.stream()
+                .filter(node -> node != right)
+                .forEach(node -> spoil(node, new StoreWrite.Delete(key(item))));
+        archive.failures.add(failure);
+        assertThat(afterNextPass().findings())
+                .extracting(ScrubFinding::kind)
+                .containsExactly(Kind.CONTRADICTED);
     }
 
     @Test

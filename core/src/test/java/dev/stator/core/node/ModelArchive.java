@@ -7,8 +7,10 @@ import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.replication.GroupId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,9 @@ final class ModelArchive {
 
     /** The outcome of every read, if any. */
     @Nullable Outcome failure;
+
+    /** The outcomes of the next reads. */
+    final Queue<Outcome> failures = new ArrayDeque<>();
 
     long readMillis = 1;
     long reachedLsn;
@@ -67,6 +72,8 @@ final class ModelArchive {
     private Outcome collect(ArchiveCopy.Read read, Collector collector) {
         if (failure != null) {
             return failure;
+        } else if (!failures.isEmpty()) {
+            return failures.remove();
         } else if (read.lsn() < baseLsn) {
             return Outcome.SUPERSEDED;
         } else if (reachedLsn < read.unchangedSinceLsn()) {

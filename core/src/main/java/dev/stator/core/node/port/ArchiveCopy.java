@@ -28,9 +28,9 @@ public interface ArchiveCopy {
         READ,
         /** The table is not archived, or is a global index. */
         NOT_ARCHIVED,
-        /** The archive has not reached the LSN yet. */
+        /** The archive has not reached the LSN yet, or does not know the partition yet. */
         BEHIND,
-        /** The archive has no copy of the partition until it gets a base. */
+        /** The archive has lost its copy of the partition, and needs a base. */
         GAP,
         /** The archive's copy begins above the LSN. */
         SUPERSEDED,

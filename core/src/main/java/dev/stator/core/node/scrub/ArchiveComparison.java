@@ -177,19 +177,32 @@ final class ArchiveComparison {
         return Optional.ofNullable(recheck).map(Recheck::to);
     }
 
-    /** Asks for each row of a range. Returns empty if the archive has no say there. */
+    /**
+     * Asks for each row of a range. Returns empty if the archive has no say there. One that had a gap
+     * or damage earlier in the pass may have this range.
+     */
     Optional<ArchiveQuestion> askForRows(Step step, Bytes from, Bytes to) {
         return step.items(from, to)
-                .filter(_ -> takesPart())
+                .filter(_ -> coverage() != Archive.NONE && !isAway())
                 .map(items -> witness.ask(step, items, true));
     }
 
     /** Goes on with a question of {@link #askForRows}, and returns whether it is over. */
     boolean advance(ArchiveQuestion question) {
-        if (!witness.advance(question, true)) {
-            return false;
-        }
-        if (question.digest().isEmpty()) {
+        return witness.advance(question, true);
+    }
+
+    /**
+     * Takes such a question once it is over. Returns false if the step is to be repeated, because
+     * the archive has a copy only at later LSNs.
+     */
+    boolean conclude(ArchiveQuestion question) {
+        if (question.outcome() == Outcome.SUPERSEDED) {
+            if (returns++ < RETURNS_MAX) {
+                return false;
+            }
+            leaveOut(Outcome.BEHIND);
+        } else if (question.digest().isEmpty()) {
             leaveOut(question.outcome());
         }
         return true;

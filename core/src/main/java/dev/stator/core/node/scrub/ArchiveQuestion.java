@@ -22,7 +22,7 @@ final class ArchiveQuestion {
     /** It is below the time after which an operator's command gives up. */
     static final long URGENT_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(40);
 
-    /** The patience with an object store that fails, and that of a step with a gap. */
+    /** The patience with an object store that fails. */
     static final long SHORT_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -70,8 +70,8 @@ final class ArchiveQuestion {
                 switch (outcome) {
                     case READ, NOT_ARCHIVED, SUPERSEDED, DAMAGED -> true;
                     case AWAY -> nowNanos - answeredNanos >= SHORT_PATIENCE_NANOS;
-                    // The child of a split has a gap until an upload. No step waits for a base.
-                    case GAP -> ofEachRow && nowNanos - beganNanos >= SHORT_PATIENCE_NANOS;
+                    // A difference is not left standing for a base, which might copy it.
+                    case GAP -> ofEachRow;
                     case BEHIND -> false;
                 };
         if (isOver || nowNanos - beganNanos >= patienceNanos) {

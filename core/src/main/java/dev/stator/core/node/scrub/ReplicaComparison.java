@@ -108,9 +108,11 @@ final class ReplicaComparison {
                 poll = null;
                 afterPoll.accept(over);
             } else if (question != null && archive.advance(question)) {
-                Optional<Digest> archived = question.digest();
+                ArchiveQuestion over = question;
                 question = null;
-                afterQuestion.accept(archived);
+                if (archive.conclude(over)) {
+                    afterQuestion.accept(over.digest());
+                }
             } else {
                 return poll == null && question == null;
             }

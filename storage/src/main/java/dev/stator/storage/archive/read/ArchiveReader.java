@@ -89,6 +89,17 @@ public final class ArchiveReader {
         return Optional.of(new Lsns(lowest, chain.reachedLsn()));
     }
 
+    /**
+     * Returns whether the archive has lost its copy of a group. Other groups without {@link #lsnsOf}
+     * may only lack an upload, as the child of a split does.
+     */
+    public boolean hasLost(TableId table, GroupId group) {
+        return locate(group)
+                .map(found -> found.chain().span() == null && found.chain().floorMin() > 0)
+                .or(() -> latest.get().table(table).map(kept -> kept.retention().exceededBytes() > 0))
+                .orElse(false);
+    }
+
     private Optional<Located> locate(GroupId group) {
         Manifest manifest = latest.get();
         if (indexedManifest != manifest.head().number()) {

@@ -136,22 +136,27 @@ public final class ArchiveWitness {
         ArchiveReader present = reader;
         long keptNanos = isUrgent ? URGENT_MANIFEST_NANOS : MANIFEST_NANOS;
         if (clock.getAsLong() - refreshedNanos >= keptNanos) {
-            present.refresh();
+            try {
+                present.refresh();
+            } catch (MissingObjectException | DamagedObjectException e) {
+                throw new IOException("the next manifest replaces this one", e);
+            }
             refreshedNanos = clock.getAsLong();
         }
         return present;
     }
 
     private Outcome read(ArchiveReader from, Read read, Collector collector) throws IOException {
-        Optional<ArchiveReader.Lsns> lsns =
-                from.lsnsOf(read.group())
-                        .filter(known -> !isContradicted(read.group(), known.lowest()));
-        if (lsns.isEmpty() || lsns.get().reached() < read.unchangedSinceLsn()) {
+        Optional<ArchiveReader.Lsns> lsns = from.lsnsOf(read.group());
+        boolean isLost =
+                lsns.map(known -> isContradicted(read.group(), known.lowest()))
+                        .orElseGet(() -> from.hasLost(read.table(), read.group()));
+        if (isLost || lsns.isEmpty() || lsns.get().reached() < read.unchangedSinceLsn()) {
             if (read.isUrgent() && clock.getAsLong() - wishesAtNanos >= 0) {
                 wishesAtNanos = clock.getAsLong() + UPLOAD_WISH_NANOS;
                 wantUploads();
             }
-            return lsns.isEmpty() ? Outcome.GAP : Outcome.BEHIND;
+            return isLost ? Outcome.GAP : Outcome.BEHIND;
         }
         long lsn = Math.min(lsns.get().reached(), read.lsn());
         ArchivedItems items = from.atLsn(read.group(), read.range(), lsn);

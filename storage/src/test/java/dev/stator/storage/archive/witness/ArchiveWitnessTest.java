@@ -56,7 +56,7 @@ class ArchiveWitnessTest {
     @Test
     void readsShareOneLookForTheManifestAndOneWishForUploads() {
         order(5, true);
-        assertThat(read(TABLE, false)).isEqualTo(Outcome.GAP);
+        assertThat(read(TABLE, false)).isEqualTo(Outcome.BEHIND);
         assertThat(witness.doubts().uploadsWanted()).isZero();
         read(TABLE, true);
         read(TABLE, true);
