@@ -27,7 +27,10 @@ public record ScrubFinding(
                             Kind.UNHEALED,
                             Kind.UNDECIDED,
                             Kind.STATE,
-                            Kind.INDEX, Kind.ARCHIVE, Kind.UNCONFIRMED, Kind.CONTRADICTED));
+                            Kind.INDEX,
+                            Kind.ARCHIVE,
+                            Kind.UNCONFIRMED,
+                            Kind.CONTRADICTED));
 
     /** The order is that of rising gravity. */
     public enum Kind {

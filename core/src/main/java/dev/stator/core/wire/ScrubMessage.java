@@ -61,7 +61,13 @@ public sealed interface ScrubMessage {
      * @param ofOthers the digest of the other rows
      * @param rows empty unless each row was asked for
      */
-    record Digest(Bytes to, long bytes, Bytes ofState, Bytes ofItems, Bytes ofOthers, List<RowDigest> rows) {
+    record Digest(
+            Bytes to,
+            long bytes,
+            Bytes ofState,
+            Bytes ofItems,
+            Bytes ofOthers,
+            List<RowDigest> rows) {
         public Digest {
             rows = List.copyOf(rows);
         }

@@ -25,7 +25,12 @@ public record ScrubPass(
 
     private static final EnumCode<Archive> ARCHIVES =
             EnumCode.of(
-                    List.of(Archive.NONE, Archive.COMPARED, Archive.AWAY, Archive.GAP, Archive.DAMAGED));
+                    List.of(
+                            Archive.NONE,
+                            Archive.COMPARED,
+                            Archive.AWAY,
+                            Archive.GAP,
+                            Archive.DAMAGED));
 
     /** The part that the archive has in a pass. */
     public enum Archive {
@@ -60,7 +65,11 @@ public record ScrubPass(
      * @param missedIndexes the number of global indexes that could not be compared
      */
     public record Coverage(
-            List<NodeId> copies, List<NodeId> missed, int indexes, int missedIndexes, Archive archive) {
+            List<NodeId> copies,
+            List<NodeId> missed,
+            int indexes,
+            int missedIndexes,
+            Archive archive) {
         public static final Coverage NONE = new Coverage(List.of(), List.of(), 0, 0, Archive.NONE);
 
         /** Bounds each list of members, because a replica's state is small. */
@@ -73,7 +82,9 @@ public record ScrubPass(
 
         /** Returns whether nothing was left out. */
         public boolean isComplete() {
-            return missed.isEmpty() && missedIndexes == 0 && (archive == Archive.NONE || archive == Archive.COMPARED);
+            return missed.isEmpty()
+                    && missedIndexes == 0
+                    && (archive == Archive.NONE || archive == Archive.COMPARED);
         }
 
         /** Returns the coverage after one more range. */
@@ -102,7 +113,8 @@ public record ScrubPass(
                     copies,
                     missed,
                     indexes + (wasCompared ? 1 : 0),
-                    missedIndexes + (wasCompared ? 0 : 1), archive);
+                    missedIndexes + (wasCompared ? 0 : 1),
+                    archive);
         }
     }
 
@@ -148,6 +160,7 @@ public record ScrubPass(
                         Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
                         Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
                         reader.readVarint32(),
-                        reader.readVarint32(), ARCHIVES.read(reader)));
+                        reader.readVarint32(),
+                        ARCHIVES.read(reader)));
     }
 }

@@ -194,10 +194,12 @@ class ArchiveScrubTest extends ScrubFixture {
         leaveClaimsUnchecked();
         archive.uploads = true;
         Set<Long> logged = new TreeSet<>();
-        group.await("the end", () -> {
-            leader().scrubState().running().ifPresent(pass -> logged.add(pass.bytes()));
-            return leader().scrubState().ended().isPresent();
-        });
+        group.await(
+                "the end",
+                () -> {
+                    leader().scrubState().running().ifPresent(pass -> logged.add(pass.bytes()));
+                    return leader().scrubState().ended().isPresent();
+                });
         assertThat(logged).hasSizeGreaterThan(3);
         assertThat(archiveIn(leader().scrubState())).isEqualTo(Archive.COMPARED);
     }

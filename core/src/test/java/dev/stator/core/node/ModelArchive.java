@@ -59,7 +59,8 @@ final class ModelArchive {
         return new ArchiveCopy() {
             @Override
             public void read(Read read, Collector collector, Consumer<Outcome> then) {
-                node.after(readMillis * ModelGroup.MILLIS, _ -> then.accept(collect(read, collector)));
+                node.after(
+                        readMillis * ModelGroup.MILLIS, _ -> then.accept(collect(read, collector)));
             }
 
             @Override

@@ -125,7 +125,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
         this.transport = transport;
         this.onFailure = onFailure;
         this.scrub =
-                new NodeScrub(plan.scrub().sharedBy(plan.shards()), files.evidence(), this::nameOf, NodeWitness.of(plan));
+                new NodeScrub(
+                        plan.scrub().sharedBy(plan.shards()),
+                        files.evidence(),
+                        this::nameOf,
+                        NodeWitness.of(plan));
         this.spool = plan.archive().filter(_ -> files.hostReplicas()).map(_ -> openSpool());
         this.archive = plan.archive().map(this::openArchive);
         List<EventLoop> loops = new ArrayList<>();
@@ -175,7 +179,10 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                     spool.ifPresent(own -> own.obey(orders));
                     witness.obey(orders);
                 },
-                () -> spool.map(NodeSpool::report).orElse(ArchiveReport.NONE).with(witness.doubts()));
+                () ->
+                        spool.map(NodeSpool::report)
+                                .orElse(ArchiveReport.NONE)
+                                .with(witness.doubts()));
     }
 
     /** Returns the node's part in the archive. Any thread may ask it for its report and status. */

@@ -12,4 +12,7 @@ import java.util.function.Function;
  * @param witness empty if the node has no archive
  */
 public record NodeScrub(
-        ScrubLimits ofEachShard, Evidence evidence, Function<NodeId, String> names, Optional<NodeWitness> witness) {}
+        ScrubLimits ofEachShard,
+        Evidence evidence,
+        Function<NodeId, String> names,
+        Optional<NodeWitness> witness) {}

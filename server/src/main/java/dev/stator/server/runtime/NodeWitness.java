@@ -37,7 +37,9 @@ public final class NodeWitness implements AutoCloseable {
 
     /** Returns empty if the node has no archive. */
     public static Optional<NodeWitness> of(NodePlan plan) {
-        return plan.archive().map(archive -> new NodeWitness(plan.name(), archive, plan.memory().witnessBytes()));
+        return plan.archive()
+                .map(archive ->
+                        new NodeWitness(plan.name(), archive, plan.memory().witnessBytes()));
     }
 
     private NodeWitness(String name, ArchiveAccess archive, long memoryBytes) {

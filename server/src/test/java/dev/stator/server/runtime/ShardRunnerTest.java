@@ -155,7 +155,8 @@ class ShardRunnerTest {
         @Override
         public Optional<NodeScrub> scrub() {
             return Optional.of(
-                    new NodeScrub(ScrubLimits.DEFAULT, evidence, NodeId::toString, Optional.empty()));
+                    new NodeScrub(
+                            ScrubLimits.DEFAULT, evidence, NodeId::toString, Optional.empty()));
         }
 
         @Override
@@ -225,8 +226,8 @@ class ShardRunnerTest {
         var scan = new ShardPort.StoreScan(ALL, true, (_, _) -> true);
         runner.scrub()
                 .orElseThrow()
-                .viewAfterBatches(
-                        view -> view.scan(scan, () -> damaged.complete("sound"), damaged::complete));
+                .viewAfterBatches(view ->
+                        view.scan(scan, () -> damaged.complete("sound"), damaged::complete));
         node.storeLoop.start();
         assertThat(damaged.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).contains(BadSector.ERROR);
     }

@@ -572,7 +572,8 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
                                 then -> process.storeProcess().afterBatches(then),
                                 this::viewStore,
                                 this::resume,
-                                this::diskIsFull, () -> process.archive().map(ArchiveProcess::witness)));
+                                this::diskIsFull,
+                                () -> process.archive().map(ArchiveProcess::witness)));
     }
 
     @Override

@@ -52,7 +52,8 @@ public final class ArchiveTable {
             lines.add("no epoch yet: the archive begins at feature level 9");
             return;
         }
-        lines.add("epoch %s since %s".formatted(text(archive, "Epoch"), text(archive, "EpochBegan")));
+        lines.add(
+                "epoch %s since %s".formatted(text(archive, "Epoch"), text(archive, "EpochBegan")));
         addIfGiven("EpochCause", "the epoch before was left: %s");
         addIfGiven("Error", "the archivist fails: %s");
         if (!text(archive, "State").equals("OPEN")) {

@@ -133,7 +133,9 @@ public final class WantedScrub {
         if (withFindings() + damagedFiles() + objects.findings() > 0) {
             return Outcome.FINDINGS;
         }
-        return notVerified() == 0 && isDone() && objects.isVerified() ? Outcome.EQUAL : Outcome.NOT_VERIFIED;
+        return notVerified() == 0 && isDone() && objects.isVerified()
+                ? Outcome.EQUAL
+                : Outcome.NOT_VERIFIED;
     }
 
     public String forPeople() {
@@ -141,14 +143,24 @@ public final class WantedScrub {
         String verdict =
                 switch (outcome()) {
                     case EQUAL -> "equal: all copies of " + all;
-                    case NOT_VERIFIED -> "not verified: %d of %s%s".formatted(notVerified(), all, objects.isVerified() ? "" : ", and the archive's objects");
+                    case NOT_VERIFIED ->
+                            "not verified: %d of %s%s"
+                                    .formatted(
+                                            notVerified(),
+                                            all,
+                                            objects.isVerified()
+                                                    ? ""
+                                                    : ", and the archive's objects");
                     case FINDINGS ->
                             "findings: in %d of %s, %s%s; %d not verified"
                                     .formatted(
                                             withFindings(),
                                             all,
                                             Problem.counted(damagedFiles(), "damaged file"),
- objects.findings() == 0 ? "" : ", %d in the archive".formatted(objects.findings()),
+                                            objects.findings() == 0
+                                                    ? ""
+                                                    : ", %d in the archive"
+                                                            .formatted(objects.findings()),
                                             notVerified());
                 };
         return last.forPeople() + System.lineSeparator() + verdict;

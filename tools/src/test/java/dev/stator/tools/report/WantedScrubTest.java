@@ -19,7 +19,8 @@ class WantedScrubTest {
         listing.add(
                 """
                 {"On":true,"Groups":[{"Group":"3","Table":"t","Answers":true,
-                 "LastPass":{"Number":%d,"Complete":true,"Copies":["a"],"Archive":"COMPARED"}}]}"""
+                 "LastPass":{"Number":%d,"Complete":true,"Copies":["a"],"Archive":"COMPARED"}}]}\
+                """
                         .formatted(++pass));
         listing.addArchive("{\"State\":\"OPEN\",\"Now\":%s,%s}".formatted(NOW, archive));
         listing.keepOnly("t");

@@ -115,7 +115,9 @@ final class ArchiveComparison {
             if (!witness.advance(question, progress.pass().isWanted())) {
                 return;
             }
-            if (question.digest().filter(its -> its.ofItems().equals(first.digest().ofItems())).isPresent()) {
+            if (question.digest()
+                    .filter(its -> its.ofItems().equals(first.digest().ofItems()))
+                    .isPresent()) {
                 claims.remove();
                 checking = null;
             } else if (question.digest().isPresent()
@@ -178,8 +180,8 @@ final class ArchiveComparison {
     }
 
     /**
-     * Asks for each row of a range. Returns empty if the archive has no say there. One that had a gap
-     * or damage earlier in the pass may have this range.
+     * Asks for each row of a range. Returns empty if the archive has no say there. One that had a
+     * gap or damage earlier in the pass may have this range.
      */
     Optional<ArchiveQuestion> askForRows(Step step, Bytes from, Bytes to) {
         return step.items(from, to)

@@ -79,7 +79,9 @@ final class Copy {
 
     /** Returns for how long the leader has not needed this copy; negative while it may. */
     long unusedNanos() {
-        return shard.nowNanos() - askedNanos - (isListed ? ArchiveQuestion.URGENT_PATIENCE_NANOS : 0);
+        return shard.nowNanos()
+                - askedNanos
+                - (isListed ? ArchiveQuestion.URGENT_PATIENCE_NANOS : 0);
     }
 
     void open() {

@@ -52,14 +52,19 @@ record Difference(Bytes key, Kind kind, List<NodeId> agreeing, List<NodeId> diss
             rows.putIfAbsent(row.key(), Map.of());
         }
         List<Difference> differences = new ArrayList<>();
-        rows.headMap(to).forEach((key, values) -> {
-            Function<NodeId, Bytes> value = node -> values.getOrDefault(node, Bytes.EMPTY);
-            Optional<Difference> difference =
-                    archive.isPresent() && StoreKey.isItem(key.unsafeArray())
-                            ? at(key, replicas.keySet(), value, archived.getOrDefault(key, Bytes.EMPTY))
-                            : at(key, replicas.keySet(), value);
-            difference.ifPresent(differences::add);
-        });
+        rows.headMap(to)
+                .forEach((key, values) -> {
+                    Function<NodeId, Bytes> value = node -> values.getOrDefault(node, Bytes.EMPTY);
+                    Optional<Difference> difference =
+                            archive.isPresent() && StoreKey.isItem(key.unsafeArray())
+                                    ? at(
+                                            key,
+                                            replicas.keySet(),
+                                            value,
+                                            archived.getOrDefault(key, Bytes.EMPTY))
+                                    : at(key, replicas.keySet(), value);
+                    difference.ifPresent(differences::add);
+                });
         return differences;
     }
 

@@ -52,7 +52,12 @@ final class LedPass {
     /**
      * @param state must have a running pass
      */
-    LedPass(ShardContext shard, ScrubPort port, Witness witness, HostedReplica replica, ScrubState state) {
+    LedPass(
+            ShardContext shard,
+            ScrubPort port,
+            Witness witness,
+            HostedReplica replica,
+            ScrubState state) {
         this.shard = shard;
         this.replica = replica;
         this.ballot = replica.group().leaderBallot();

@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  *                       └──────► the cursor moves on ◄┘
  * </pre>
  *
- * Where there is an archive, it lists each row too, see {@link ArchiveComparison}. The leader's own replica is asked like any other. If it is the wrong one it hands over, and the
- * next leader heals it.
+ * Where there is an archive, it lists each row too, see {@link ArchiveComparison}. The leader's own
+ * replica is asked like any other. If it is the wrong one it hands over, and the next leader heals
+ * it.
  */
 final class ReplicaComparison {
     /** The most steps at one cursor that wait for a missing member, or try to heal one. */
@@ -71,7 +72,10 @@ final class ReplicaComparison {
     private Consumer<Optional<Digest>> afterQuestion = _ -> {};
 
     ReplicaComparison(
-            ShardContext shard, HostedReplica replica, Progress progress, ArchiveComparison archive) {
+            ShardContext shard,
+            HostedReplica replica,
+            Progress progress,
+            ArchiveComparison archive) {
         this.shard = shard;
         this.replica = replica;
         this.progress = progress;
@@ -133,7 +137,12 @@ final class ReplicaComparison {
 
     private void askForDigests(Collection<NodeId> some, boolean ofEachRow) {
         DigestWanted wanted =
-                new DigestWanted(replica.id(), step.lsn(), progress.cursor().key(), step.bytesMax(), ofEachRow);
+                new DigestWanted(
+                        replica.id(),
+                        step.lsn(),
+                        progress.cursor().key(),
+                        step.bytesMax(),
+                        ofEachRow);
         ask(some, wanted, DIGEST_LEASES, over -> compare(over, ofEachRow));
     }
 
@@ -157,7 +166,10 @@ final class ReplicaComparison {
                         node -> Objects.requireNonNull(copies.get(node)).ofState())
                 .ifPresent(state ->
                         progress.find(
-                                Kind.STATE, state.dissenting().stream().findFirst(), 0, state.key()));
+                                Kind.STATE,
+                                state.dissenting().stream().findFirst(),
+                                0,
+                                state.key()));
         Bytes to =
                 copies.values().stream()
                         .map(Digest::to)

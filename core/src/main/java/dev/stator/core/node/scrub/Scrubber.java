@@ -248,11 +248,7 @@ public final class Scrubber {
             HostedReplica replica = replicas.get(due.removeFirst());
             if (replica != null && isDue(replica)) {
                 ScrubState state = replica.partition().scrub();
-                return lead(
-                        replica,
-                        state.running().isPresent()
-                                ? state
-                                : begin(state, false));
+                return lead(replica, state.running().isPresent() ? state : begin(state, false));
             }
         }
         return Optional.empty();

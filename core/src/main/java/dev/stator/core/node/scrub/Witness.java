@@ -33,8 +33,10 @@ final class Witness {
 
     private void read(ArchiveCopy.Read read, Collector collector, Consumer<Outcome> then) {
         Consumer<Outcome> told = then.andThen(_ -> hasNews = true);
-        port.archive().ifPresentOrElse(
-                copy -> copy.read(read, collector, told), () -> told.accept(Outcome.NOT_ARCHIVED));
+        port.archive()
+                .ifPresentOrElse(
+                        copy -> copy.read(read, collector, told),
+                        () -> told.accept(Outcome.NOT_ARCHIVED));
     }
 
     /** Returns whether a read has ended since the last call. */

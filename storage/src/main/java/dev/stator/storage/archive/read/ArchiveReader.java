@@ -90,13 +90,14 @@ public final class ArchiveReader {
     }
 
     /**
-     * Returns whether the archive has lost its copy of a group. Other groups without {@link #lsnsOf}
-     * may only lack an upload, as the child of a split does.
+     * Returns whether the archive has lost its copy of a group. Other groups without {@link
+     * #lsnsOf} may only lack an upload, as the child of a split does.
      */
     public boolean hasLost(TableId table, GroupId group) {
         return locate(group)
                 .map(found -> found.chain().span() == null && found.chain().floorMin() > 0)
-                .or(() -> latest.get().table(table).map(kept -> kept.retention().exceededBytes() > 0))
+                .or(() ->
+                        latest.get().table(table).map(kept -> kept.retention().exceededBytes() > 0))
                 .orElse(false);
     }
 

@@ -22,16 +22,19 @@ import org.junit.jupiter.api.Test;
 /** What the scrub is told of an archive that an archivist keeps. */
 class WitnessedArchiveTest {
     private final TestArchive archive =
-            new TestArchive(new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+            new TestArchive(
+                    new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
     private final List<String> items = new ArrayList<>();
     private long nowNanos;
-    private final ArchiveWitness witness = new ArchiveWitness(_ -> archive.reader(), () -> nowNanos);
+    private final ArchiveWitness witness =
+            new ArchiveWitness(_ -> archive.reader(), () -> nowNanos);
     private ArchiveRecord.Entry last;
 
     @BeforeEach
     void foldTwoEntries() {
-        witness.obey(new ArchiveOrders(archive.epochNumber, true, List.of(log.table), List.of(), 0));
+        witness.obey(
+                new ArchiveOrders(archive.epochNumber, true, List.of(log.table), List.of(), 0));
         ArchiveRecord.Entry first = log.put(1, "old");
         last = log.put(1, "new");
         archive.upload(0, first, last, log.mark());

@@ -28,7 +28,9 @@ class ArchiveWitnessTest {
     private long nowNanos;
     private final ArchiveWitness witness =
             new ArchiveWitness(
-                    epoch -> new ArchiveReader(new Epoch(store, BlockSeal.PLAIN, "c", epoch), 1 << 20),
+                    epoch ->
+                            new ArchiveReader(
+                                    new Epoch(store, BlockSeal.PLAIN, "c", epoch), 1 << 20),
                     () -> nowNanos);
 
     private void order(long epoch, boolean spoolsAll) {
