@@ -28,7 +28,7 @@ public final class LogObjectWriter {
 
     public LogObjectWriter(LogObjectName name, BlockSeal seal) {
         this.name = name.toString();
-        this.seal = seal;
+        this.seal = seal.quick(); // Three nodes upload each entry, and the fold deletes it soon.
         object.writeFixed32(MAGIC);
         object.writeFixed32(VERSION);
     }
