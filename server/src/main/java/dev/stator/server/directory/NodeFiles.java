@@ -355,8 +355,9 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Returns the place of the spool, whose budget is computed like that of the change log. */
-    public SpoolDirectory spoolDirectory() {
-        long budgetBytes = areInMemory() ? 0 : budgetBytes(SpoolDirectory.NAME);
+    public SpoolDirectory spoolDirectory(MemoryBudget memory) {
+        long budgetBytes =
+                areInMemory() ? memory.spoolFilesBytes() : budgetBytes(SpoolDirectory.NAME);
         return new SpoolDirectory(failingDisk, room, freeSpace, budgetBytes);
     }
 

@@ -103,6 +103,11 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
         return share(heapBytes / nodes, 2, 16 * MIB);
     }
 
+    /** For the files of the spool of a node that keeps its data in memory. */
+    public long spoolFilesBytes() {
+        return share(heapBytes / nodes, 3, 64 * MIB);
+    }
+
     /** For what the scrub reads of the archive at a time. */
     public long witnessBytes() {
         return share(heapBytes / nodes, 1, 8 * MIB);

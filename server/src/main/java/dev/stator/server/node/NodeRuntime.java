@@ -166,7 +166,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
 
     private NodeSpool openSpool() {
         return new NodeSpool(
-                plan, files.spoolDirectory(), files.runs().name(), files::featureLevel, shards);
+                plan,
+                files.spoolDirectory(plan.memory()),
+                files.runs().name(),
+                files::featureLevel,
+                shards);
     }
 
     private NodeArchive openArchive(ArchiveAccess access) {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeSpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSpool.class);
 
-    /** The smallest spool has room for this many files. So has a spool in memory. */
+    /** The smallest spool has room for this many files. */
     private static final int FILES_MIN = 8;
 
     private final String name;
@@ -91,9 +91,7 @@ public final class NodeSpool implements AutoCloseable {
     private static SpoolOptions options(
             NodePlan plan, ArchiveAccess archive, SpoolDirectory directory) {
         long fileBytes = Math.min(SpoolOptions.FILE_BYTES_MAX, plan.memory().spoolBytes() / 2);
-        long bytesMax =
-                archive.spoolBytesMax()
-                        .orElse(Math.max(directory.budgetBytes(), FILES_MIN * fileBytes));
+        long bytesMax = archive.spoolBytesMax().orElse(directory.budgetBytes());
         return new SpoolOptions(
                 archive.isConfigured(),
                 (int) Math.min(fileBytes, bytesMax / FILES_MIN),

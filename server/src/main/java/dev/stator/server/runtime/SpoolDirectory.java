@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param dataDirectory its writes fail on a full disk, and take nothing of the reserve
  * @param freeSpace empty if the files are in memory
- * @param budgetBytes the spool's size unless a setting gives it; zero if the files are in memory
+ * @param budgetBytes the spool's size unless a setting gives it
  */
 public record SpoolDirectory(
         Disk dataDirectory, Room room, Optional<FreeSpace> freeSpace, long budgetBytes) {

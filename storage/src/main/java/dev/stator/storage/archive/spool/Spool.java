@@ -10,6 +10,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.archive.log.ArchiveRecordCodec;
+import dev.stator.storage.disk.DamagedFileException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +40,13 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     /** The heap that a queued record or a version takes besides its bytes. */
     private static final int OVERHEAD_BYTES = 128;
 
+    /** How long a file that cannot be read holds up the later ones. */
+    static final long UNREADABLE_MILLIS_MAX = 5 * 60_000;
+
     private sealed interface Queued {}
 
-    /** Ends one write. */
-    private record End() implements Queued {}
+    /** Ends the write that has this number. A write that has failed leaves its end behind. */
+    private record End(long write) implements Queued {}
 
     private sealed interface Given extends Queued {
         long bytes();
@@ -71,6 +75,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     /** The tables of the last orders, or null before the first. The files may lag behind. */
     private volatile SpoolState.@Nullable Tables ordered;
 
+    private long writes;
     private boolean isClosed;
 
     private Spool(SpoolHost host, SpoolOptions options) {
@@ -214,18 +219,27 @@ public final class Spool implements SpoolIntake, AutoCloseable {
 
     /** Writes what is queued now and no more, so that busy shards do not prolong a flush. */
     private void writeQueued() {
-        queue.add(new End());
+        End end = new End(++writes);
+        queue.add(end);
         BinaryWriter block = new BinaryWriter(options.blockBytes());
         long takenBytes = 0;
-        for (Queued next = queue.poll(); next instanceof Given given; next = queue.poll()) {
-            takenBytes += given.bytes();
-            encode(given, block);
-            if (block.size() >= options.blockBytes()) {
-                append(block, takenBytes);
-                takenBytes = 0;
+        try {
+            for (Queued next = queue.remove(); !end.equals(next); next = queue.remove()) {
+                if (next instanceof Given given) {
+                    takenBytes += given.bytes();
+                    encode(given, block);
+                }
+                if (block.size() >= options.blockBytes()) {
+                    append(block, takenBytes);
+                    takenBytes = 0;
+                }
             }
+            append(block, takenBytes);
+        } catch (RuntimeException e) {
+            queuedBytes.addAndGet(-takenBytes);
+            lose(takenBytes, "it has failed: " + e);
+            throw e;
         }
-        append(block, takenBytes);
     }
 
     private void encode(Given queued, BinaryWriter block) {
@@ -271,16 +285,25 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         return isClosed ? Optional.empty() : files.oldestSealed();
     }
 
-    /** Returns the records of a sealed file's block, or null if no more of the file is readable. */
+    /**
+     * Returns the records of a sealed file's block, or null if no more of the file is readable.
+     *
+     * @throws IOException if the read has failed, and a later one may succeed
+     */
     synchronized byte @Nullable [] read(SpoolFile file, long offset) throws IOException {
         checkOpen();
         if (offset >= file.sizeBytes()) {
+            file.wasRead();
             return null;
         }
         try {
             return file.read(offset);
         } catch (IOException e) {
-            if (file.isOfEarlierRun()) {
+            boolean isDamaged = e instanceof DamagedFileException;
+            if (!isDamaged && file.failsFor(host.wallClockMillis()) < UNREADABLE_MILLIS_MAX) {
+                throw e;
+            }
+            if (isDamaged && file.isOfEarlierRun()) {
                 host.lost("the spool skips what a crash or damage has torn: " + e.getMessage());
             } else {
                 lose(file.sizeBytes() - offset, "it cannot be read: " + e.getMessage());

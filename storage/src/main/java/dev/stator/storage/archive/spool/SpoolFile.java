@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ final class SpoolFile {
     private @Nullable DiskFile open;
     private long sizeBytes;
     private long syncedBytes;
+    private OptionalLong failedAtMillis = OptionalLong.empty();
 
     private SpoolFile(Disk disk, long number, long createdMillis, boolean isOfEarlierRun) {
         this.disk = disk;
@@ -154,6 +156,19 @@ final class SpoolFile {
             }
             return records;
         }
+    }
+
+    /** Notes that a read has failed, and returns the milliseconds since the first one did. */
+    long failsFor(long nowMillis) {
+        if (failedAtMillis.isEmpty()) {
+            failedAtMillis = OptionalLong.of(nowMillis);
+        }
+        return nowMillis - failedAtMillis.getAsLong();
+    }
+
+    /** Notes that all blocks could be read. */
+    void wasRead() {
+        failedAtMillis = OptionalLong.empty();
     }
 
     private DamagedFileException damaged(long offset) {

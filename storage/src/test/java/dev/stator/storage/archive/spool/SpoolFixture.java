@@ -22,6 +22,8 @@ import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.disk.Disk;
+import dev.stator.storage.disk.DiskFile;
+import dev.stator.storage.disk.ForwardingDisk;
 import dev.stator.storage.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,6 +55,8 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     Store store = Store.ANSWERS;
     boolean isAllowed = true;
     boolean marks = true;
+    boolean opensFiles = true;
+    boolean hasBug;
     long spareBytes = Long.MAX_VALUE;
     long nowNanos = 100 * PERIOD_NANOS;
     long lastLsn;
@@ -159,7 +163,28 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
 
     @Override
     public Disk createDirectory() throws IOException {
-        return directory.subdirectory("spool");
+        return new ForwardingDisk(directory.subdirectory("spool")) {
+            @Override
+            protected DiskFile opened(DiskFile file) {
+                return file;
+            }
+
+            @Override
+            public DiskFile open(String name) throws IOException {
+                if (!opensFiles) {
+                    throw new IOException("too many open files");
+                }
+                return super.open(name);
+            }
+
+            @Override
+            public DiskFile create(String name) throws IOException {
+                if (hasBug) {
+                    throw new IllegalStateException("a bug");
+                }
+                return super.create(name);
+            }
+        };
     }
 
     @Override

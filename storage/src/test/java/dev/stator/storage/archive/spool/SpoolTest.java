@@ -1,6 +1,7 @@
 package dev.stator.storage.archive.spool;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.replication.Ballot;
@@ -151,6 +152,40 @@ class SpoolTest extends SpoolFixture {
         assertThat(uploadedLsns()).contains(1L, 100L).doesNotContain(25L);
         assertThat(told).singleElement().asString().contains("is not whole");
         assertThat(files()).isEmpty();
+    }
+
+    @Test
+    void aFileThatCannotBeOpenedIsKeptForAWhile() throws IOException {
+        give(1);
+        opensFiles = false;
+        passPeriod();
+        passPeriod();
+        opensFiles = true;
+        work();
+        assertThat(uploadedLsns()).containsExactly(1L);
+        assertThat(spool.lostBytes()).isZero();
+
+        opensFiles = false;
+        passPeriod();
+        nowNanos += Spool.UNREADABLE_MILLIS_MAX * 1_000_000;
+        work();
+        assertThat(told).singleElement().asString().contains("too many open files");
+    }
+
+    @Test
+    void aFlushAfterAFailedWriteHasTheNewestEntries() throws IOException {
+        hasBug = true;
+        give(20);
+        assertThatThrownBy(spool::write).hasMessage("a bug");
+        assertThat(spool.lostBytes()).isPositive();
+
+        hasBug = false;
+        give(1);
+        spool.flush();
+        disk.crashLosingUnsynced();
+        start();
+        work();
+        assertThat(uploadedLsns()).endsWith(20L, 21L);
     }
 
     @Test
