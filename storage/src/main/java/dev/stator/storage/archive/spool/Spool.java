@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Spool implements SpoolIntake, AutoCloseable {
     /** The heap that a queued record or a version takes besides its bytes. */
-    private static final int OVERHEAD_BYTES = 128;
+    private static final long OVERHEAD_BYTES = 128;
 
     /** How long a file that cannot be read holds up the later ones. */
     static final long UNREADABLE_MILLIS_MAX = 5 * 60_000;
