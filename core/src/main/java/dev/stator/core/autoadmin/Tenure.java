@@ -76,7 +76,7 @@ final class Tenure {
         streams = new StreamAdmin(context);
         splits = new SplitCoordinator(context);
         relocation = new Relocation(context, splits.findings());
-        nodes = new NodeAdmin(context, splits, surroundings.founders());
+        nodes = new NodeAdmin(context, splits, archive, surroundings.founders());
         jobs = new JobAdmin(context, archive);
         recovery = new RecoveryAdmin(context, archive, tables);
         reconciler = new Reconciler(context);

@@ -84,6 +84,21 @@ public final class ArchiveAdmin {
                 () -> context.next(then));
     }
 
+    /** Asks the archivist to read all objects now, because a reader may have met a bad one. */
+    public void checkObjects() {
+        control.ifPresent(ArchiveControl::check);
+    }
+
+    /** Returns whether a node that is not away has entries that the archive has not folded yet. */
+    public boolean hasUnfolded(NodeId node) {
+        return control.filter(present -> present.hasUnfolded(node)).isPresent();
+    }
+
+    /** Returns the error that keeps such entries of the node from being folded. */
+    public Optional<String> obstacleOf(NodeId node) {
+        return control.flatMap(present -> present.obstacleOf(node));
+    }
+
     // ---- For the tenure
 
     public void changed(TableRecord record) {
@@ -110,7 +125,7 @@ public final class ArchiveAdmin {
         context.answerAsLeader(
                 () -> {
                     if (request.checksObjects()) {
-                        control.ifPresent(ArchiveControl::check);
+                        checkObjects();
                     }
                     return new AdminResponse.Archive(
                             control.map(ArchiveControl::list).orElseGet(this::listNone));

@@ -1,5 +1,7 @@
 package dev.stator.core.autoadmin.archive;
 
+import dev.stator.core.wire.ArchiveReport;
+import java.util.stream.Stream;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.records.EpochRecord;
@@ -43,7 +45,7 @@ final class ArchiveControl {
     ArchiveControl(AdminContext context, ArchivePort port, long term) {
         this.context = context;
         this.port = port;
-        tables = new ArchivedTables(port.archivesAll());
+        tables = new ArchivedTables(context.tables(), port.archivesAll());
         epoch = new EpochClaim(context, port);
         poll = new SpoolPoll(context, term);
         demands = new Demands(context, poll, term);
@@ -98,6 +100,12 @@ final class ArchiveControl {
     private void judge(ArchiveStatus status) {
         if (status.state() == ArchiveStatus.State.FOREIGN) {
             leave(status.lastError());
+            return;
+        }
+        if (status.manifest().number() > 0) {
+            epoch.noteManifest();
+        } else if (status.state() == ArchiveStatus.State.OPEN && epoch.record().hasManifest()) {
+            leave("the object store has none of its manifests any more");
             return;
         }
         events.see(status);
@@ -198,6 +206,29 @@ final class ArchiveControl {
         checkDemand = context.newCallId();
     }
 
+    /** Returns whether a node that is not away has entries that are not folded yet. */
+    boolean hasUnfolded(NodeId node) {
+        Optional<ArchiveStatus> status = confirmed();
+        return reportOf(node)
+                .filter(report ->
+                        report.spool().bytes() > 0
+                                || (status.isPresent() && !status.get().manifest().hasFolded(node, report.uploads())))
+                .isPresent();
+    }
+
+    /** Returns the error that keeps such entries from being folded. */
+    Optional<String> obstacleOf(NodeId node) {
+        return Stream.concat(
+                        reportOf(node).map(report -> report.spool().lastError()).stream(),
+                        status().map(ArchiveStatus::lastError).stream())
+                .filter(error -> !error.isEmpty() && hasUnfolded(node))
+                .findFirst();
+    }
+
+    private Optional<ArchiveReport> reportOf(NodeId node) {
+        return poll.answerOf(node).filter(_ -> !context.failures().isAway(node)).map(SpoolPoll.Answer::report);
+    }
+
     void end() {
         if (assigned != null) {
             port.dismiss();
@@ -224,9 +255,7 @@ final class ArchiveControl {
                         .map(node ->
                                 new ArchiveListing.Node(
                                         node.name(),
-                                        poll.answerOf(node.node())
-                                                .filter(_ -> !context.failures().isAway(node.node()))
-                                                .map(answer -> answer.report().spool())))
+                                        reportOf(node.node()).map(ArchiveReport::spool)))
                         .toList());
     }
 

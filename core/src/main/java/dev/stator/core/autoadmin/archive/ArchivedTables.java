@@ -1,12 +1,13 @@
 package dev.stator.core.autoadmin.archive;
 
-import dev.stator.core.wire.ArchiveAssignment.Pin;
-import dev.stator.model.table.PointInTimeRecovery;
-import dev.stator.model.table.Restore;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TableRecords;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveAssignment.Table;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
@@ -17,16 +18,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the tables' records to know which tables are archived, and for how long. The system
- * group's table is kept as long as any other, since it describes them.
+ * Follows the tables' records to know which tables are archived, and for how long. The source of a
+ * running restore stays archived whatever its setting, since its moment may not be settled yet.
  */
 final class ArchivedTables {
     /** With the setting {@code archive}, every table can be restored for so many days. */
     private static final int DAYS_MIN = 1;
 
-    private static final List<Partition> SYSTEM =
-            List.of(new Partition(GroupId.SYSTEM, KeyRange.ALL));
+    /** It has the longest window, because it also describes the tables that were deleted. */
+    private static final Table SYSTEM =
+            new Table(
+                    TableId.NONE,
+                    TimeUnit.DAYS.toMillis(PointInTimeRecovery.PERIOD_DAYS_MAX),
+                    List.of(new Partition(GroupId.SYSTEM, KeyRange.ALL)));
 
+    private final TableRecords records;
     private final boolean archivesAll;
     private final NavigableMap<TableId, Table> byId = new TreeMap<>();
 
@@ -35,36 +41,53 @@ final class ArchivedTables {
 
     private @Nullable List<Table> all;
 
-    ArchivedTables(boolean archivesAll) {
+    ArchivedTables(TableRecords records, boolean archivesAll) {
+        this.records = records;
         this.archivesAll = archivesAll;
     }
 
-    /** Returns whether the table was not archived before. */
+    /** Returns whether the table has begun to be archived. */
     boolean changed(TableRecord record) {
         Restore restore = record.table().settings().restore();
         if (restore != null && restore.phase() == Restore.Phase.LOADING) {
             pins.put(record.id(), new Pin(restore.source(), restore.atMicros()));
+            records.find(restore.source()).ifPresent(this::follow);
         } else {
-            pins.remove(record.id());
+            unpin(record.id());
         }
+        return follow(record);
+    }
+
+    void removed(TableId table) {
+        unpin(table);
+        forget(table);
+    }
+
+    private void unpin(TableId target) {
+        Pin pin = pins.remove(target);
+        if (pin != null) {
+            records.find(pin.table()).ifPresent(this::follow);
+        }
+    }
+
+    private boolean follow(TableRecord record) {
         PointInTimeRecovery recovery = record.table().settings().recovery();
-        int days = Math.max(recovery == null ? 0 : recovery.periodDays(), archivesAll ? DAYS_MIN : 0);
-        if (days == 0) {
+        if (recovery == null && !archivesAll && !isPinned(record.id())) {
             forget(record.id());
             return false;
         }
+        long retentionMillis =
+                TimeUnit.DAYS.toMillis(recovery == null ? DAYS_MIN : recovery.periodDays());
         List<Partition> partitions =
                 record.table().partitions().stream()
                         .map(each -> new Partition(new GroupId(each.groupId()), each.range()))
                         .toList();
         all = null;
-        Table table = new Table(record.id(), TimeUnit.DAYS.toMillis(days), partitions);
-        return byId.put(record.id(), table) == null;
+        return byId.put(record.id(), new Table(record.id(), retentionMillis, partitions)) == null;
     }
 
-    void removed(TableId table) {
-        pins.remove(table);
-        forget(table);
+    private boolean isPinned(TableId table) {
+        return pins.values().stream().anyMatch(pin -> pin.table().equals(table));
     }
 
     private void forget(TableId table) {
@@ -86,11 +109,7 @@ final class ArchivedTables {
         if (all == null) {
             List<Table> tables = new ArrayList<>(byId.values());
             if (!isEmpty()) {
-                long longestMillis =
-                        tables.stream()
-                                .mapToLong(Table::retentionMillis)
-                                .reduce(TimeUnit.DAYS.toMillis(DAYS_MIN), Math::max);
-                tables.addFirst(new Table(TableId.NONE, longestMillis, SYSTEM));
+                tables.addFirst(SYSTEM);
             }
             all = List.copyOf(tables);
         }

@@ -33,6 +33,7 @@ final class EpochClaim {
     private final AdminContext context;
     private final ArchivePort port;
     private Phase phase = Phase.UNREAD;
+    private boolean isNoting;
 
     EpochClaim(AdminContext context, ArchivePort port) {
         this.context = context;
@@ -77,12 +78,24 @@ final class EpochClaim {
         return Math.max(1, port.newToken() & Long.MAX_VALUE);
     }
 
-    private void commit(UnaryOperator<EpochRecord> change) {
-        phase = Phase.BUSY;
-        context.tasks().submit(() -> write(change));
+    /** Records that the claimed epoch has a manifest. Tasks run in order, so this precedes any leaving. */
+    void noteManifest() {
+        if (!record().hasManifest() && !isNoting) {
+            isNoting = true;
+            context.tasks()
+                    .submit(() ->
+                            write(
+                                    EpochRecord::withManifest,
+                                    () -> isNoting = false));
+        }
     }
 
-    private void write(UnaryOperator<EpochRecord> change) {
+    private void commit(UnaryOperator<EpochRecord> change) {
+        phase = Phase.BUSY;
+        context.tasks().submit(() -> write(change, () -> phase = Phase.CLAIMED));
+    }
+
+    private void write(UnaryOperator<EpochRecord> change, Runnable written) {
         EpochRecord before = record();
         EpochRecord after = change.apply(before);
         context.records()
@@ -91,10 +104,10 @@ final class EpochClaim {
                         after,
                         commit -> {
                             if (commit != Commit.DONE) {
-                                context.records().loadEpoch(() -> write(change));
+                                context.records().loadEpoch(() -> write(change, written));
                                 return;
                             }
-                            phase = Phase.CLAIMED;
+                            written.run();
                             if (before.exists() && after.epoch() != before.epoch()) {
                                 noteLeft(before, after);
                             }

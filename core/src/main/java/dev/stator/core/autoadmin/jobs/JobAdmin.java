@@ -34,6 +34,7 @@ public final class JobAdmin {
 
     private final AdminContext context;
     private final JobWorker worker;
+    private final ArchiveAdmin archive;
     private final Restores restores;
     private List<JobOrder> assigned = List.of();
     private long checkpointedNanos;
@@ -42,6 +43,7 @@ public final class JobAdmin {
     public JobAdmin(AdminContext context, ArchiveAdmin archive) {
         this.context = context;
         this.worker = context.host().jobWorker();
+        this.archive = archive;
         this.restores = new Restores(context, archive);
         this.checkpointedNanos = context.nowNanos();
     }
@@ -198,6 +200,9 @@ public final class JobAdmin {
                                         .filter(job ->
                                                 job.hasEnded() || before.find(job.id()).isEmpty())
                                         .forEach(job -> context.journal().note(JobEvents.of(job)));
+                                if (changes.stream().anyMatch(job -> job.state() == Job.State.FAILED)) {
+                                    archive.checkObjects();
+                                }
                                 context.next(JobAdmin.this::advance);
                                 end();
                             });

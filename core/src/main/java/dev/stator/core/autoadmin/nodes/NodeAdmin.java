@@ -1,5 +1,8 @@
 package dev.stator.core.autoadmin.nodes;
 
+import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.splits.SplitCoordinator;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -15,13 +18,18 @@ import java.util.function.Consumer;
  * joining nodes, distributes the list of nodes, and raises the feature level.
  */
 public final class NodeAdmin {
+    /** How long the removal of a node waits for its last upload. */
+    private static final long UPLOAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
     private final AdminContext context;
     private final SplitCoordinator splits;
+    private final ArchiveAdmin archive;
     private final NodeListFeed feed;
 
-    public NodeAdmin(AdminContext context, SplitCoordinator splits, List<ClusterNode> founders) {
+    public NodeAdmin(AdminContext context, SplitCoordinator splits, ArchiveAdmin archive, List<ClusterNode> founders) {
         this.context = context;
         this.splits = splits;
+        this.archive = archive;
         this.feed = new NodeListFeed(context, founders);
     }
 
@@ -41,12 +49,22 @@ public final class NodeAdmin {
                     context.submit(new DrainTask(context, drain, reply), reply);
             case AdminRequest.AddNode add ->
                     context.submit(new AddNodeTask(context, add, reply), reply);
-            case AdminRequest.RemoveNode remove ->
-                    context.submit(new RemoveNodeTask(context, remove, reply), reply);
+            case AdminRequest.RemoveNode remove -> remove(remove, reply);
             case AdminRequest.ReplaceNode replace ->
                     context.submit(new ReplaceTask(context, replace, reply), reply);
             case AdminRequest.ToEachNode own ->
                     throw new IllegalArgumentException("not for a tenure: " + own);
+        }
+    }
+
+    /** A drained node's spool may have the only copies of some entries, so it uploads first. */
+    private void remove(AdminRequest.RemoveNode request, Consumer<AdminResponse> reply) {
+        Runnable submit = () -> context.submit(new RemoveNodeTask(context, archive, request, reply), reply);
+        Optional<ClusterNode> node = context.records().nodes().named(request.name());
+        if (node.isPresent() && node.get().leaves() && archive.hasUnfolded(node.get().node())) {
+            archive.settle(UPLOAD_NANOS_MAX, submit);
+        } else {
+            submit.run();
         }
     }
 

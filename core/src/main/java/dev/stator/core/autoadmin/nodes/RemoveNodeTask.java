@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.nodes;
 
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
 import dev.stator.core.wire.AdminMessage.AdminRequest.RemoveNode;
@@ -19,14 +20,16 @@ import java.util.function.Consumer;
 
 /**
  * Removes a node without replicas from the cluster. A storage node must stay while it has readable
- * stream records, because its successors have none from before they joined. A node that is away is
- * removed regardless, since its records cannot be read anyway.
+ * stream records, because its successors have none from before they joined. So must one whose
+ * entries wait for an archive that fails. A node that is away is removed regardless, since its records cannot be read anyway.
  */
 final class RemoveNodeTask extends NodesTask {
+    private final ArchiveAdmin archive;
     private final RemoveNode request;
 
-    RemoveNodeTask(AdminContext context, RemoveNode request, Consumer<AdminResponse> reply) {
+    RemoveNodeTask(AdminContext context, ArchiveAdmin archive, RemoveNode request, Consumer<AdminResponse> reply) {
         super(context, reply);
+        this.archive = archive;
         this.request = request;
     }
 
@@ -36,6 +39,7 @@ final class RemoveNodeTask extends NodesTask {
         List<NodeRole> needed =
                 before.named(request.name()).map(before::rolesOnlyOf).orElse(List.of());
         Optional<ClusterNode> named = before.named(request.name());
+        Optional<String> obstacle = named.flatMap(node -> archive.obstacleOf(node.node()));
         if (records().level() < FeatureLevel.NODES_JOIN) {
             fail(AdminErrors.NODES_STAY);
         } else if (named.isEmpty()) {
@@ -44,6 +48,11 @@ final class RemoveNodeTask extends NodesTask {
             fail(new ApiError.Validation(notDrained(named.get())));
         } else if (!needed.isEmpty()) {
             fail(AdminErrors.onlyOne(request.name(), needed));
+        } else if (obstacle.isPresent()) {
+            fail(
+                    new ApiError.Validation(
+                            "Node '%s' has changes that the archive lacks (%s): remove it when the archive works again, or stop it first to give them up"
+                                    .formatted(request.name(), obstacle.get())));
         } else if (!named.get().has(NodeRole.STORAGE)
                 || context().failures().isAway(named.get().node())
                 || !hasStreams()) {

@@ -12,20 +12,22 @@ import java.util.List;
  *
  * @param version rises with every change; zero while the cluster has never archived
  * @param cause why the epoch before this one was left; empty for a cluster's first
+ * @param hasManifest whether the epoch is known to have one, so that its absence is a loss
  * @param tokens those of the last tenures in this epoch, the latest last
  */
 public record EpochRecord(
-        long version, long epoch, long sinceMillis, String cause, List<Long> tokens) {
+        long version, long epoch, long sinceMillis, String cause, boolean hasManifest, List<Long> tokens) {
     /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
     static final int TOKENS_MAX = 512;
 
-    public static final EpochRecord NONE = new EpochRecord(0, 0, 0, "", List.of());
+    public static final EpochRecord NONE = new EpochRecord(0, 0, 0, "", false, List.of());
 
     private static final AttributeValue.S KIND = new AttributeValue.S("archive");
     private static final AttributeValue.S NAME = new AttributeValue.S("epoch");
     private static final String EPOCH = "Epoch";
     private static final String SINCE = "SinceMillis";
     private static final String CAUSE = "Cause";
+    private static final String HAS_MANIFEST = "HasManifest";
     private static final String TOKENS = "Tokens";
 
     static final RecordFormat<EpochRecord> FORMAT =
@@ -50,12 +52,17 @@ public record EpochRecord(
                 new ArrayList<>(
                         tokens.subList(Math.max(0, tokens.size() + 1 - TOKENS_MAX), tokens.size()));
         known.add(token);
-        return new EpochRecord(version + 1, epoch, sinceMillis, cause, known);
+        return new EpochRecord(version + 1, epoch, sinceMillis, cause, hasManifest, known);
     }
 
     /** Returns the next version, with a new epoch that is named after its first token. */
     public EpochRecord begunBy(long token, long nowMillis, String why) {
-        return new EpochRecord(version + 1, token, nowMillis, why, List.of(token));
+        return new EpochRecord(version + 1, token, nowMillis, why, false, List.of(token));
+    }
+
+    /** Returns the next version, which knows of a manifest. */
+    public EpochRecord withManifest() {
+        return new EpochRecord(version + 1, epoch, sinceMillis, cause, true, tokens);
     }
 
     private Item encode(String writeId) {
@@ -65,6 +72,7 @@ public record EpochRecord(
         item.put(EPOCH, SystemItems.number(epoch));
         item.put(SINCE, SystemItems.number(sinceMillis));
         item.put(CAUSE, new AttributeValue.S(cause));
+        item.put(HAS_MANIFEST, new AttributeValue.Bool(hasManifest));
         item.put(
                 TOKENS,
                 new AttributeValue.L(
@@ -80,6 +88,7 @@ public record EpochRecord(
                 SystemItems.number(item, EPOCH),
                 SystemItems.number(item, SINCE),
                 SystemItems.string(item, CAUSE),
+                item.get(HAS_MANIFEST) instanceof AttributeValue.Bool(boolean has) && has,
                 SystemItems.list(item, TOKENS).stream()
                         .map(token -> SystemItems.number(TOKENS, token))
                         .toList());

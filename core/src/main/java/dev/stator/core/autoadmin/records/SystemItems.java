@@ -54,8 +54,8 @@ import java.util.OptionalLong;
  * pk "nodes"    sk "cluster"           Nodes (NodeItems), RecordVersion, WriteId; no item while
  *                                      the nodes are the founders
  * pk "events"   sk "cluster"           Events (EventList), RecordVersion, WriteId
- * pk "archive"  sk "epoch"             Epoch, SinceMillis, Cause, Tokens (EpochRecord),
- *                                      RecordVersion, WriteId; from level 9 on
+ * pk "archive"  sk "epoch"             Epoch, SinceMillis, Cause, HasManifest, Tokens
+ *                                      (EpochRecord), RecordVersion, WriteId; from level 9 on
  * pk "jobs"     sk "cluster"           Jobs (JobList), RecordVersion, WriteId; from level 9 on
  * pk "counter"  sk "ids"               NextTable, NextGroup, RecordVersion, WriteId
  * </pre>

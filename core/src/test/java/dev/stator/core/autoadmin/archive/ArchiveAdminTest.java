@@ -7,6 +7,11 @@ import static dev.stator.core.metadata.SampleTables.NODE_C;
 import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.metadata.SampleTables;
+import dev.stator.core.wire.MetadataMessage.PushRoutes;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.model.table.Restore;
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -127,7 +132,7 @@ class ArchiveAdminTest {
         assertThat(port(NODE_B).orders.tables()).containsExactly(TableId.NONE, id);
         assertThat(assignment().tables())
                 .extracting(ArchiveAssignment.Table::retentionMillis)
-                .containsExactly(TimeUnit.DAYS.toMillis(7), TimeUnit.DAYS.toMillis(7));
+                .containsExactly(TimeUnit.DAYS.toMillis(35), TimeUnit.DAYS.toMillis(7));
 
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, "kept"));
         world.run(8_000);
@@ -232,6 +237,54 @@ class ArchiveAdminTest {
         assertThat(claim().knownTokens()).containsExactly(claim().epoch());
         assertThat(port(NODE_C).orders.epoch()).isEqualTo(claim().epoch()).isNotEqualTo(store.epoch);
         assertThat(listing(false).epoch().orElseThrow().cause()).isEqualTo("an unknown token");
+    }
+
+    @Test
+    void anEpochThatHasLostAllManifestsIsLeft() {
+        begin();
+        world.run(200);
+        world.crash(NODE_A);
+        store.manifest = 0;
+        world.lead(NODE_B);
+        world.run(1_500);
+
+        assertThat(claim().epoch()).isNotEqualTo(store.epoch);
+        assertThat(port(NODE_B).assignments)
+                .noneMatch(old -> old.claim().epoch() == store.epoch && old.claim().isConfirmed());
+        assertThat(listing(false).epoch().orElseThrow().cause()).contains("none of its manifests");
+    }
+
+    @Test
+    void theSourceOfARestoreIsPinnedAndArchived() {
+        store.archivesAll = false;
+        begin();
+        TableId source = create(wanted("source")).id();
+        TableDescriptor target = wanted("target");
+        Restore restore = new Restore(source, "source", 5, Restore.Phase.LOADING);
+        create(target.withSettings(target.settings().withRestore(restore)));
+        assertThat(assignment().pins()).containsExactly(new ArchiveAssignment.Pin(source, 5_999));
+        assertThat(port(NODE_B).orders.tables()).containsExactly(TableId.NONE, source);
+    }
+
+    @Test
+    void aNodeIsNotRemovedWhileItCannotUpload() {
+        ClusterNode delta = new ClusterNode(new NodeId(0xD, 4), "a", "delta", "", false);
+        world.start(delta.node());
+        begin();
+        world.ask(new AdminRequest.AddNode(delta));
+        world.ask(new AdminRequest.DrainNode("delta", true));
+        GroupRoute system = new GroupRoute(GroupId.SYSTEM, NODE_A, SampleTables.MEMBERS, 1);
+        world.transmit(new Envelope(Address.storage(NODE_A), Address.admin(NODE_A), new PushRoutes(List.of(system))));
+        port(delta.node()).spool = new ArchiveReport.Spool(1, 1, 0, "no route");
+        world.run(1_200);
+        assertThat(world.ask(new AdminRequest.RemoveNode("delta")).toString())
+                .contains("changes that the archive lacks (no route)");
+
+        port(delta.node()).spool = new ArchiveReport.Spool(1, 1, 0, "");
+        world.run(1_200);
+        long demand = port(delta.node()).orders.demand();
+        assertThat(world.ask(new AdminRequest.RemoveNode("delta"))).isInstanceOf(AdminResponse.Nodes.class);
+        assertThat(port(delta.node()).orders.demand()).isNotEqualTo(demand);
     }
 
     @Test

@@ -30,6 +30,7 @@ final class ScriptedArchive implements ArchivePort {
         List<ArchiveStatus.Window> windows = List.of();
         List<ArchiveStatus.Finding> findings = List.of();
         String error = "";
+        long manifest = 7;
         long checkServed;
     }
 
@@ -96,7 +97,7 @@ final class ScriptedArchive implements ArchivePort {
                 claim.token(),
                 store.state,
                 store.error,
-                new ArchiveStatus.Manifest(7, 1, 1, 1, store.folded),
+                new ArchiveStatus.Manifest(store.manifest, 1, 1, 1, store.folded),
                 store.windows,
                 store.findings,
                 store.wantedBases,
