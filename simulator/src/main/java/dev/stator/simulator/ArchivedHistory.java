@@ -132,7 +132,9 @@ final class ArchivedHistory {
             violation("a new epoch without a cause");
         }
         for (ArchiveStatus.Finding finding : status.findings()) {
-            if (finding.kind() == ArchiveStatus.Finding.Kind.HOLE ? mayHaveGaps() : faults.hasDamaged()) {
+            if (finding.kind() == ArchiveStatus.Finding.Kind.HOLE
+                    ? mayHaveGaps()
+                    : faults.hasDamaged()) {
                 simulation.happened(RareEvent.ARCHIVE_FINDING);
             } else {
                 violation("a false alarm: " + finding);
@@ -175,7 +177,8 @@ final class ArchivedHistory {
     void check(List<ReplicaDescriptor> partitions) {
         List<GroupId> groups =
                 partitions.stream()
-                        .filter(group -> archive.archivesAll() || client.hasEnabled(group.tableId()))
+                        .filter(group ->
+                                archive.archivesAll() || client.hasEnabled(group.tableId()))
                         .map(ReplicaDescriptor::group)
                         .toList();
         long endNanos = simulation.nowNanos() + CATCHING_UP_NANOS_MAX;

@@ -41,7 +41,9 @@ class ArchivedHistoryTest {
         assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
     }
 
-    /** Each search begins with a seed that shows the mistake, and goes on where histories change. */
+    /**
+     * Each search begins with a seed that shows the mistake, and goes on where histories change.
+     */
     @ParameterizedTest
     @CsvSource({
         "SETTLE_ABOVE_PREPARED, 11, restores",

@@ -34,7 +34,9 @@ class CopiedClusterTest {
         ArchivedCluster() {
             super(3);
             SimulatedObjectStore store = new SimulatedObjectStore(simulation);
-            archive = new SimulatedArchive(store, new UUID(1, 2), BlockSeal.PLAIN, true, 500, 0, 1L << 30);
+            archive =
+                    new SimulatedArchive(
+                            store, new UUID(1, 2), BlockSeal.PLAIN, true, 500, 0, 1L << 30);
             cluster.addArchive(archive);
             checker = new ArchiveChecker(cluster, archive, violations);
             createTable(2);
@@ -80,10 +82,13 @@ class CopiedClusterTest {
 
     private final ArchivedCluster world = new ArchivedCluster();
 
-    /** After a restart the manifest's token gives the copy away; without one, only the reports do. */
+    /**
+     * After a restart the manifest's token gives the copy away; without one, only the reports do.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theCopyBeginsANewEpochAndLeavesTheOldOneAsItIs(boolean restartsMeanwhile) throws IOException {
+    void theCopyBeginsANewEpochAndLeavesTheOldOneAsItIs(boolean restartsMeanwhile)
+            throws IOException {
         world.writeAndRebuild();
         world.cluster.nodes().forEach(SimulatedNode::copyDisk);
         if (restartsMeanwhile) {

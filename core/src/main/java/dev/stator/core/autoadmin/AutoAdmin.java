@@ -163,7 +163,8 @@ public final class AutoAdmin {
                                     new UsageTold(callId, surroundings.host().usage())));
             case OrderSpool order ->
                     spool.take(envelope.from().node(), order)
-                            .ifPresent(told -> send.accept(new Envelope(self, envelope.from(), told)));
+                            .ifPresent(
+                                    told -> send.accept(new Envelope(self, envelope.from(), told)));
             case Message other when other.isFor(Address.Role.ADMIN) -> {
                 if (tenure != null) {
                     tenure.receive(envelope);

@@ -86,7 +86,8 @@ final class ArchiveCodec {
         writeMicros("Earliest", window.earliestMicros(), out);
         writeMicros("Latest", window.latestMicros(), out);
         long lagMillis = nowMillis - TimeUnit.MICROSECONDS.toMillis(window.latestMicros());
-        out.writeNumberProperty("LagSeconds", TimeUnit.MILLISECONDS.toSeconds(Math.max(0, lagMillis)));
+        out.writeNumberProperty(
+                "LagSeconds", TimeUnit.MILLISECONDS.toSeconds(Math.max(0, lagMillis)));
         out.writeArrayPropertyStart("Gaps");
         for (ArchiveStatus.Gap gap : window.gaps()) {
             out.writeStartObject();

@@ -39,7 +39,8 @@ public final class ArchiveChecker {
     private final SimulatedArchive archive;
     private final Violations violations;
 
-    public ArchiveChecker(SimulatedCluster cluster, SimulatedArchive archive, Violations violations) {
+    public ArchiveChecker(
+            SimulatedCluster cluster, SimulatedArchive archive, Violations violations) {
         this.cluster = cluster;
         this.archive = archive;
         this.violations = violations;
@@ -102,7 +103,8 @@ public final class ArchiveChecker {
             for (GroupId group : groups) {
                 Optional<String> obstacle = rebuild(reader, group);
                 if (obstacle.isPresent()) {
-                    return obstacle.map(what -> "group %s %s; %s".formatted(group, what, status.get()));
+                    return obstacle.map(
+                            what -> "group %s %s; %s".formatted(group, what, status.get()));
                 }
             }
             return Optional.empty();
@@ -124,7 +126,9 @@ public final class ArchiveChecker {
                 return Optional.of("is at LSN %d, and the archive has %s".formatted(lsn, lsns));
             }
             ReplicaDescriptor replica =
-                    PartitionState.decode(position.get().state()).splits().narrow(leader.get().origin());
+                    PartitionState.decode(position.get().state())
+                            .splits()
+                            .narrow(leader.get().origin());
             if (!rows(reader.atLsn(group, replica.range(), lsn)).equals(rows(node, replica))) {
                 violations.add(
                         NAME,
@@ -136,13 +140,14 @@ public final class ArchiveChecker {
         return Optional.of("has no leader");
     }
 
-    private static SortedMap<PlacementKey, Bytes> rows(SimulatedNode node, ReplicaDescriptor replica)
-            throws IOException {
+    private static SortedMap<PlacementKey, Bytes> rows(
+            SimulatedNode node, ReplicaDescriptor replica) throws IOException {
         SortedMap<PlacementKey, Bytes> rows = new TreeMap<>();
         node.store()
                 .scan(
                         StoreKey.itemsOf(replica.tableId(), replica.range()),
-                        (key, value) -> rows.put(StoreKey.placementKey(key), Bytes.wrap(value)) == null);
+                        (key, value) ->
+                                rows.put(StoreKey.placementKey(key), Bytes.wrap(value)) == null);
         return rows;
     }
 }

@@ -66,7 +66,9 @@ public final class Checkers implements ClusterObserver {
         this.restores = new RestoreChecker(simulation, violations, history);
         this.log =
                 new LogAgreementChecker(
-                        violations, List.of(versions, prefix, indexes, streams, expiries), restores::committed);
+                        violations,
+                        List.of(versions, prefix, indexes, streams, expiries),
+                        restores::committed);
         this.serving = new ServingLeaderChecker(simulation, guarantees, violations);
         this.roles = new RoleChecker(simulation, violations);
         this.syncedLogs = new SyncedLogChecker(violations);

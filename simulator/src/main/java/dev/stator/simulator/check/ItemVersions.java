@@ -60,7 +60,8 @@ final class ItemVersions {
      * @param hashes the hash of each item of the copy
      */
     Optional<String> difference(TableId table, long micros, Map<PlacementKey, Integer> hashes) {
-        NavigableMap<PlacementKey, List<Version>> items = tables.getOrDefault(table, new TreeMap<>());
+        NavigableMap<PlacementKey, List<Version>> items =
+                tables.getOrDefault(table, new TreeMap<>());
         TreeSet<PlacementKey> keys = new TreeSet<>(items.keySet());
         keys.addAll(hashes.keySet());
         for (PlacementKey key : keys) {
@@ -93,6 +94,7 @@ final class ItemVersions {
             return "it has an item of key %s, which was not there".formatted(key);
         }
         return "it %s the item of key %s with timestamp %d"
-                .formatted(isThere ? "has another version of" : "lacks", key, due.timestampMicros());
+                .formatted(
+                        isThere ? "has another version of" : "lacks", key, due.timestampMicros());
     }
 }

@@ -42,7 +42,8 @@ public final class LogAgreementChecker {
     /** Replicas whose store is void until a snapshot is whole. */
     private final Map<Replica, Boolean> refilling = new HashMap<>();
 
-    LogAgreementChecker(Violations violations, List<CommittedWrites> listeners, Consumer<StoreBatch> entries) {
+    LogAgreementChecker(
+            Violations violations, List<CommittedWrites> listeners, Consumer<StoreBatch> entries) {
         this.entries = entries;
         this.violations = violations;
         this.listeners = listeners;

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreChecker {
     private static final String NAME = "restores";
 
-    private record Copy(String what, TableId table, long micros, Map<PlacementKey, Integer> hashes) {}
+    private record Copy(
+            String what, TableId table, long micros, Map<PlacementKey, Integer> hashes) {}
 
     /**
      * @param writes for each item, the number of the call that made it
@@ -76,7 +77,9 @@ public final class RestoreChecker {
      * @param hashes the hash of each item
      */
     void read(TableId table, long micros, Map<PlacementKey, Integer> hashes) {
-        copies.add(new Copy("the archive of %s at %d".formatted(table, micros), table, micros, hashes));
+        copies.add(
+                new Copy(
+                        "the archive of %s at %d".formatted(table, micros), table, micros, hashes));
     }
 
     /**
@@ -104,7 +107,12 @@ public final class RestoreChecker {
         long agoMillis = WallClock.trueMillis(simulation) - atMillis;
         long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
         restored.add(new Restored(what, source.name(), atNanos, writes));
-        copies.add(new Copy(what, source.id(), TimeUnit.MILLISECONDS.toMicros(atMillis + 1) - 1, hashes));
+        copies.add(
+                new Copy(
+                        what,
+                        source.id(),
+                        TimeUnit.MILLISECONDS.toMicros(atMillis + 1) - 1,
+                        hashes));
     }
 
     /**

@@ -88,7 +88,11 @@ final class AdminProcess {
 
         @Override
         public boolean settlesAtOnce() {
-            return process.node().cluster().archive().filter(given -> given.settleLagMillis() == 0).isPresent();
+            return process.node()
+                    .cluster()
+                    .archive()
+                    .filter(given -> given.settleLagMillis() == 0)
+                    .isPresent();
         }
 
         /** Some machines are full, nearly full or busy, by their identities. */

@@ -25,7 +25,14 @@ final class ArchivistProcess {
     private static final long MEMORY_BYTES = 512 << 10;
 
     private static final ArchivistOptions OPTIONS =
-            new ArchivistOptions(MEMORY_BYTES, HOLE_WAIT_MICROS, 0, PERIOD_MICROS, PERIOD_MICROS, GRACE_MICROS, ArchivistOptions.of(MEMORY_BYTES).slackMicros());
+            new ArchivistOptions(
+                    MEMORY_BYTES,
+                    HOLE_WAIT_MICROS,
+                    0,
+                    PERIOD_MICROS,
+                    PERIOD_MICROS,
+                    GRACE_MICROS,
+                    ArchivistOptions.of(MEMORY_BYTES).slackMicros());
 
     private final NodeProcess process;
     private final StepProcess thread;
@@ -37,7 +44,8 @@ final class ArchivistProcess {
         this.process = process;
         this.thread = new StepProcess(process, archive.store());
         this.archivist =
-                new Archivist(thread.store(), archive.seal(), archive.cluster().toString(), OPTIONS);
+                new Archivist(
+                        thread.store(), archive.seal(), archive.cluster().toString(), OPTIONS);
     }
 
     void start() {

@@ -31,7 +31,8 @@ final class JobProcess {
     }
 
     void start() {
-        thread.start(() -> process.node().clock().realNanos(TimeUnit.MILLISECONDS.toNanos(worker.step())));
+        thread.start(() ->
+                process.node().clock().realNanos(TimeUnit.MILLISECONDS.toNanos(worker.step())));
     }
 
     JobWorker worker() {

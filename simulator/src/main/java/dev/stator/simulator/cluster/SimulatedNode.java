@@ -265,7 +265,9 @@ public final class SimulatedNode {
 
     /** Returns what its archivist has last told; empty where none works. */
     public Optional<ArchiveStatus> archiveStatus() {
-        return Optional.ofNullable(process).flatMap(NodeProcess::archive).flatMap(ArchiveProcess::status);
+        return Optional.ofNullable(process)
+                .flatMap(NodeProcess::archive)
+                .flatMap(ArchiveProcess::status);
     }
 
     /** What its router has not ended; nothing where it is down. */

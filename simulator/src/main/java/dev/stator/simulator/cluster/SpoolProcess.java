@@ -100,7 +100,13 @@ final class SpoolProcess {
      * @param shard runs a completion as an event of the shard
      */
     SpoolPort portOf(Supplier<SnapshotView> view, Executor shard) {
-        SpoolIntake intake = WrongArchives.plant(process.node().bug(), spool, () -> TimeUnit.MILLISECONDS.toMicros(process.node().wallClockMillis()) - settleLagMicros);
+        SpoolIntake intake =
+                WrongArchives.plant(
+                        process.node().bug(),
+                        spool,
+                        () ->
+                                TimeUnit.MILLISECONDS.toMicros(process.node().wallClockMillis())
+                                        - settleLagMicros);
         return new SpoolPort() {
             @Override
             public SpoolIntake intake() {

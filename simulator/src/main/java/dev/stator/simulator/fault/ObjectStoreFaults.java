@@ -28,7 +28,8 @@ public final class ObjectStoreFaults {
     /**
      * @param damages whether objects may be lost or altered
      */
-    public ObjectStoreFaults(SimulatedCluster cluster, SimulatedObjectStore store, boolean damages) {
+    public ObjectStoreFaults(
+            SimulatedCluster cluster, SimulatedObjectStore store, boolean damages) {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.store = store;
@@ -76,7 +77,8 @@ public final class ObjectStoreFaults {
             case 3, 4 ->
                     become(
                             "loses answers",
-                            new Conditions(usualNanos, random.nextDouble(UNANSWERED_RATE_MAX), Set.of()));
+                            new Conditions(
+                                    usualNanos, random.nextDouble(UNANSWERED_RATE_MAX), Set.of()));
             case 5, 6 -> become("is calm", Conditions.CALM);
             default -> damage();
         }

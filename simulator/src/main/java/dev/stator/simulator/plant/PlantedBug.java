@@ -121,9 +121,7 @@ public enum PlantedBug {
 
     /** Whether the mistake shows only in the archive or in restores. */
     public boolean needsArchive() {
-        return this == SETTLE_ABOVE_PREPARED
-                || this == BASE_SKIPS_ITEM
-                || this == LOAD_SKIPS_ITEM;
+        return this == SETTLE_ABOVE_PREPARED || this == BASE_SKIPS_ITEM || this == LOAD_SKIPS_ITEM;
     }
 
     /** Whether the mistake shows only where items expire. */

@@ -44,7 +44,8 @@ public final class RestoreClient {
     private static final int FIRST_MILLIS_MAX = 6_000;
     private static final int PAUSE_MILLIS_MAX = 500;
     private static final int PAGE_ITEMS = 200;
-    private static final List<String> SOURCES = List.of("orders", Accounts.TABLE, IndexClient.TABLE);
+    private static final List<String> SOURCES =
+            List.of("orders", Accounts.TABLE, IndexClient.TABLE);
 
     private final Workload workload;
     private final Simulation simulation;
@@ -74,7 +75,10 @@ public final class RestoreClient {
     }
 
     public void start() {
-        sources = workload.allTables().stream().filter(each -> SOURCES.contains(each.name())).toList();
+        sources =
+                workload.allTables().stream()
+                        .filter(each -> SOURCES.contains(each.name()))
+                        .toList();
         simulation.after(random.nextLong(FIRST_MILLIS_MAX * MILLIS), this::next);
     }
 
@@ -122,7 +126,9 @@ public final class RestoreClient {
             return;
         }
         Optional<SimulatedTable> disabled =
-                sources.stream().filter(each -> !hasEnabled(each.descriptor().id().value())).findFirst();
+                sources.stream()
+                        .filter(each -> !hasEnabled(each.descriptor().id().value()))
+                        .findFirst();
         if (disabled.isPresent()) {
             enable(disabled.get());
         } else {
@@ -148,10 +154,14 @@ public final class RestoreClient {
                 new DescribeContinuousBackupsRequest(source.name()),
                 end -> {
                     Optional<PointInTimeRecovery> window =
-                            end instanceof Connection.End.Served(DescribeContinuousBackupsResponse told)
+                            end
+                                            instanceof
+                                            Connection.End.Served(
+                                                    DescribeContinuousBackupsResponse told)
                                     ? told.pointInTimeRecovery()
                                     : Optional.empty();
-                    long latest = window.map(PointInTimeRecovery::latestRestorableMillis).orElse(0L);
+                    long latest =
+                            window.map(PointInTimeRecovery::latestRestorableMillis).orElse(0L);
                     if (window.isEmpty() || (isLast && latest <= stoppedMillis)) {
                         later(this::next);
                     } else if (isLast || random.nextBoolean()) {
@@ -206,7 +216,8 @@ public final class RestoreClient {
 
         private void gone() {
             if (isAccepted && !mayFail.getAsBoolean() && areReadsCurrent()) {
-                workload.checkers().unexpectedAnswer("describe " + target, "no table: its restore failed");
+                workload.checkers()
+                        .unexpectedAnswer("describe " + target, "no table: its restore failed");
             }
             later(RestoreClient.this::next);
         }
@@ -230,7 +241,8 @@ public final class RestoreClient {
             if (isLast) {
                 last.remove(source);
             }
-            awaitIndexes(areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(), items);
+            awaitIndexes(
+                    areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(), items);
         }
 
         /** Reads of an index are eventual, so a difference counts only if it stays. */
@@ -241,10 +253,13 @@ public final class RestoreClient {
             }
             GlobalSecondaryIndexDescription index = left.getFirst();
             List<ItemKey> due =
-                    keys(items.stream()
-                            .filter(item ->
-                                    index.keySchema().stream()
-                                            .allMatch(key -> item.get(key.attributeName()) != null)));
+                    keys(
+                            items.stream()
+                                    .filter(item ->
+                                            index.keySchema().stream()
+                                                    .allMatch(key ->
+                                                            item.get(key.attributeName())
+                                                                    != null)));
             scan(
                     Optional.of(index.indexName()),
                     entries -> {
@@ -262,7 +277,10 @@ public final class RestoreClient {
         }
 
         private void scan(
-                Optional<String> index, Optional<Item> after, List<Item> items, Consumer<List<Item>> then) {
+                Optional<String> index,
+                Optional<Item> after,
+                List<Item> items,
+                Consumer<List<Item>> then) {
             RangeRead.Builder read =
                     new RangeRead.Builder().consistentRead(index.isEmpty()).limit(PAGE_ITEMS);
             index.ifPresent(read::indexName);

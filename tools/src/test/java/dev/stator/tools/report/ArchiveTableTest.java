@@ -44,7 +44,8 @@ class ArchiveTableTest {
                         beta                           1 KiB, the oldest for 5 min; 2 KiB given up; the upload fails: no route
                         gamma                          no answer
 
-                        2026-01-01T08:02:00Z object missing in group 3 (open): a layer is gone""");
+                        2026-01-01T08:02:00Z object missing in group 3 (open): a layer is gone\
+                        """);
     }
 
     @Test

@@ -168,7 +168,9 @@ final class ArchiveControl {
 
     void reported(NodeId node, SpoolReported told) {
         long wantedBefore =
-                poll.answerOf(node).map(known -> known.report().doubts().uploadsWanted()).orElse(0L);
+                poll.answerOf(node)
+                        .map(known -> known.report().doubts().uploadsWanted())
+                        .orElse(0L);
         Optional<SpoolPoll.Answer> answer = poll.told(node, told);
         if (answer.isEmpty()) {
             return;
@@ -185,7 +187,8 @@ final class ArchiveControl {
         boolean isBehind =
                 answer.statusBefore()
                         .filter(before -> before.token() == claim.token())
-                        .filter(before -> before.manifest().isAheadOf(node, answer.report().uploads()))
+                        .filter(before ->
+                                before.manifest().isAheadOf(node, answer.report().uploads()))
                         .isPresent();
         if (isBehind) {
             leave(
@@ -212,7 +215,10 @@ final class ArchiveControl {
         return reportOf(node)
                 .filter(report ->
                         report.spool().bytes() > 0
-                                || (status.isPresent() && !status.get().manifest().hasFolded(node, report.uploads())))
+                                || (status.isPresent()
+                                        && !status.get()
+                                                .manifest()
+                                                .hasFolded(node, report.uploads())))
                 .isPresent();
     }
 
@@ -226,7 +232,9 @@ final class ArchiveControl {
     }
 
     private Optional<ArchiveReport> reportOf(NodeId node) {
-        return poll.answerOf(node).filter(_ -> !context.failures().isAway(node)).map(SpoolPoll.Answer::report);
+        return poll.answerOf(node)
+                .filter(_ -> !context.failures().isAway(node))
+                .map(SpoolPoll.Answer::report);
     }
 
     void end() {
@@ -246,7 +254,9 @@ final class ArchiveControl {
         return new ArchiveListing(
                 port.location(),
                 context.wallMillis(),
-                Optional.of(new ArchiveListing.Epoch(record.epoch(), record.sinceMillis(), record.cause()))
+                Optional.of(
+                                new ArchiveListing.Epoch(
+                                        record.epoch(), record.sinceMillis(), record.cause()))
                         .filter(_ -> record.exists()),
                 status.map(ArchiveStatus::withoutWindows),
                 record.exists() && checkDemand != 0 && checkServed != checkDemand,

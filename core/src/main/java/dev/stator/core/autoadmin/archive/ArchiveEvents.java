@@ -87,7 +87,8 @@ final class ArchiveEvents {
 
     private void tell(Finding finding) {
         String where = finding.group().map(group -> " in group " + group.value()).orElse("");
-        context.journal().note("the archive has a finding%s: %s".formatted(where, finding.detail()));
+        context.journal()
+                .note("the archive has a finding%s: %s".formatted(where, finding.detail()));
     }
 
     void see(NodeId node, ArchiveReport.Spool spool) {

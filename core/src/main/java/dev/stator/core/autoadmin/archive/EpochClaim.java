@@ -78,15 +78,14 @@ final class EpochClaim {
         return Math.max(1, port.newToken() & Long.MAX_VALUE);
     }
 
-    /** Records that the claimed epoch has a manifest. Tasks run in order, so this precedes any leaving. */
+    /**
+     * Records that the claimed epoch has a manifest. Tasks run in order, so this precedes any
+     * leaving.
+     */
     void noteManifest() {
         if (!record().hasManifest() && !isNoting) {
             isNoting = true;
-            context.tasks()
-                    .submit(() ->
-                            write(
-                                    EpochRecord::withManifest,
-                                    () -> isNoting = false));
+            context.tasks().submit(() -> write(EpochRecord::withManifest, () -> isNoting = false));
         }
     }
 

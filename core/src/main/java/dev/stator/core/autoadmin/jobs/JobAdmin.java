@@ -200,7 +200,8 @@ public final class JobAdmin {
                                         .filter(job ->
                                                 job.hasEnded() || before.find(job.id()).isEmpty())
                                         .forEach(job -> context.journal().note(JobEvents.of(job)));
-                                if (changes.stream().anyMatch(job -> job.state() == Job.State.FAILED)) {
+                                if (changes.stream()
+                                        .anyMatch(job -> job.state() == Job.State.FAILED)) {
                                     archive.checkObjects();
                                 }
                                 context.next(JobAdmin.this::advance);

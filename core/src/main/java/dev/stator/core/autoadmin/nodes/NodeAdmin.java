@@ -26,7 +26,11 @@ public final class NodeAdmin {
     private final ArchiveAdmin archive;
     private final NodeListFeed feed;
 
-    public NodeAdmin(AdminContext context, SplitCoordinator splits, ArchiveAdmin archive, List<ClusterNode> founders) {
+    public NodeAdmin(
+            AdminContext context,
+            SplitCoordinator splits,
+            ArchiveAdmin archive,
+            List<ClusterNode> founders) {
         this.context = context;
         this.splits = splits;
         this.archive = archive;
@@ -59,7 +63,8 @@ public final class NodeAdmin {
 
     /** A drained node's spool may have the only copies of some entries, so it uploads first. */
     private void remove(AdminRequest.RemoveNode request, Consumer<AdminResponse> reply) {
-        Runnable submit = () -> context.submit(new RemoveNodeTask(context, archive, request, reply), reply);
+        Runnable submit =
+                () -> context.submit(new RemoveNodeTask(context, archive, request, reply), reply);
         Optional<ClusterNode> node = context.records().nodes().named(request.name());
         if (node.isPresent() && node.get().leaves() && archive.hasUnfolded(node.get().node())) {
             archive.settle(UPLOAD_NANOS_MAX, submit);

@@ -21,13 +21,18 @@ import java.util.function.Consumer;
 /**
  * Removes a node without replicas from the cluster. A storage node must stay while it has readable
  * stream records, because its successors have none from before they joined. So must one whose
- * entries wait for an archive that fails. A node that is away is removed regardless, since its records cannot be read anyway.
+ * entries wait for an archive that fails. A node that is away is removed regardless, since its
+ * records cannot be read anyway.
  */
 final class RemoveNodeTask extends NodesTask {
     private final ArchiveAdmin archive;
     private final RemoveNode request;
 
-    RemoveNodeTask(AdminContext context, ArchiveAdmin archive, RemoveNode request, Consumer<AdminResponse> reply) {
+    RemoveNodeTask(
+            AdminContext context,
+            ArchiveAdmin archive,
+            RemoveNode request,
+            Consumer<AdminResponse> reply) {
         super(context, reply);
         this.archive = archive;
         this.request = request;

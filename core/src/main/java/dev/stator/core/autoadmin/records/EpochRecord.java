@@ -16,7 +16,12 @@ import java.util.List;
  * @param tokens those of the last tenures in this epoch, the latest last
  */
 public record EpochRecord(
-        long version, long epoch, long sinceMillis, String cause, boolean hasManifest, List<Long> tokens) {
+        long version,
+        long epoch,
+        long sinceMillis,
+        String cause,
+        boolean hasManifest,
+        List<Long> tokens) {
     /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
     static final int TOKENS_MAX = 512;
 

@@ -127,7 +127,10 @@ class ArchiveAdminTest {
 
         TableDescriptor kept = wanted("kept");
         TableId id =
-                create(kept.withSettings(kept.settings().withRecovery(new PointInTimeRecovery(7, 0))))
+                create(
+                                kept.withSettings(
+                                        kept.settings()
+                                                .withRecovery(new PointInTimeRecovery(7, 0))))
                         .id();
         assertThat(port(NODE_B).orders.tables()).containsExactly(TableId.NONE, id);
         assertThat(assignment().tables())
@@ -235,7 +238,9 @@ class ArchiveAdminTest {
         world.run(1_500);
 
         assertThat(claim().knownTokens()).containsExactly(claim().epoch());
-        assertThat(port(NODE_C).orders.epoch()).isEqualTo(claim().epoch()).isNotEqualTo(store.epoch);
+        assertThat(port(NODE_C).orders.epoch())
+                .isEqualTo(claim().epoch())
+                .isNotEqualTo(store.epoch);
         assertThat(listing(false).epoch().orElseThrow().cause()).isEqualTo("an unknown token");
     }
 
@@ -274,7 +279,11 @@ class ArchiveAdminTest {
         world.ask(new AdminRequest.AddNode(delta));
         world.ask(new AdminRequest.DrainNode("delta", true));
         GroupRoute system = new GroupRoute(GroupId.SYSTEM, NODE_A, SampleTables.MEMBERS, 1);
-        world.transmit(new Envelope(Address.storage(NODE_A), Address.admin(NODE_A), new PushRoutes(List.of(system))));
+        world.transmit(
+                new Envelope(
+                        Address.storage(NODE_A),
+                        Address.admin(NODE_A),
+                        new PushRoutes(List.of(system))));
         port(delta.node()).spool = new ArchiveReport.Spool(1, 1, 0, "no route");
         world.run(1_200);
         assertThat(world.ask(new AdminRequest.RemoveNode("delta")).toString())
@@ -283,7 +292,8 @@ class ArchiveAdminTest {
         port(delta.node()).spool = new ArchiveReport.Spool(1, 1, 0, "");
         world.run(1_200);
         long demand = port(delta.node()).orders.demand();
-        assertThat(world.ask(new AdminRequest.RemoveNode("delta"))).isInstanceOf(AdminResponse.Nodes.class);
+        assertThat(world.ask(new AdminRequest.RemoveNode("delta")))
+                .isInstanceOf(AdminResponse.Nodes.class);
         assertThat(port(delta.node()).orders.demand()).isNotEqualTo(demand);
     }
 
@@ -380,12 +390,14 @@ class ArchiveAdminTest {
     @Test
     void findingsAndLastingErrorsBecomeEventsOnce() {
         begin();
-        store.findings = List.of(new Finding(Finding.Kind.HOLE, 1, Optional.empty(), "a hole", true));
+        store.findings =
+                List.of(new Finding(Finding.Kind.HOLE, 1, Optional.empty(), "a hole", true));
         port(NODE_B).spool = new ArchiveReport.Spool(1, 1, 0, "no route");
         world.run(10_000);
         assertThat(events()).containsOnlyOnce("a hole").doesNotContain("no route");
 
-        store.findings = List.of(new Finding(Finding.Kind.HOLE, 1, Optional.empty(), "a hole", false));
+        store.findings =
+                List.of(new Finding(Finding.Kind.HOLE, 1, Optional.empty(), "a hole", false));
         for (int lost = 1; lost <= 3; lost++) {
             port(NODE_B).spool = new ArchiveReport.Spool(1, 1, lost, "no route");
             world.run(10_000);
@@ -412,7 +424,11 @@ class ArchiveAdminTest {
         assertThat(listing.tables().getLast())
                 .isEqualTo(
                         new ArchiveListing.Table(
-                                id, ACCOUNT, "music", TimeUnit.DAYS.toMillis(1), Optional.of(window)));
+                                id,
+                                ACCOUNT,
+                                "music",
+                                TimeUnit.DAYS.toMillis(1),
+                                Optional.of(window)));
         assertThat(listing.nodes().getLast().spool().orElseThrow().lastError())
                 .contains("lacks the key 'archive'");
         assertThat(listing.isChecking()).isTrue();

@@ -90,7 +90,8 @@ final class ScriptedArchive implements ArchivePort {
 
     private ArchiveStatus statusOf(ArchiveAssignment.Claim claim) {
         if (claim.epoch() != store.epoch) {
-            return ArchiveStatus.without(claim.epoch(), claim.token(), ArchiveStatus.State.OPEN, "");
+            return ArchiveStatus.without(
+                    claim.epoch(), claim.token(), ArchiveStatus.State.OPEN, "");
         }
         return new ArchiveStatus(
                 claim.epoch(),
