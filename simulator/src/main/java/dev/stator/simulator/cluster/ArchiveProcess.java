@@ -11,17 +11,17 @@ import java.util.SplittableRandom;
 
 /** The threads of one run of a node that use the archive, as its auto-admin sees them. */
 final class ArchiveProcess implements ArchivePort {
-    private final NodeProcess process;
+    private final SpoolProcess spool;
     private final SimulatedArchive archive;
     private final SplittableRandom random;
     private final ArchivistProcess archivist;
     private final JobProcess jobs;
     private final WitnessProcess witness;
 
-    ArchiveProcess(NodeProcess process, SimulatedArchive archive) {
-        this.process = process;
+    ArchiveProcess(ArchiveHost process, SimulatedArchive archive, SpoolProcess spool) {
+        this.spool = spool;
         this.archive = archive;
-        this.random = process.node().simulation().split();
+        this.random = process.simulation().split();
         this.archivist = new ArchivistProcess(process, archive);
         this.jobs = new JobProcess(process, archive);
         this.witness = new WitnessProcess(process, archive);
@@ -52,13 +52,13 @@ final class ArchiveProcess implements ArchivePort {
 
     @Override
     public void obey(ArchiveOrders orders) {
-        process.spool().orElseThrow().obey(orders);
+        spool.obey(orders);
         witness.obey(orders);
     }
 
     @Override
     public ArchiveReport report() {
-        return process.spool().orElseThrow().report().with(witness.doubts());
+        return spool.report().with(witness.doubts());
     }
 
     @Override

@@ -34,13 +34,13 @@ final class ArchivistProcess {
                     GRACE_MICROS,
                     ArchivistOptions.of(MEMORY_BYTES).slackMicros());
 
-    private final NodeProcess process;
+    private final ArchiveHost process;
     private final StepProcess thread;
     private final Archivist archivist;
     private @Nullable ArchiveAssignment assignment;
     private Optional<ArchiveStatus> status = Optional.empty();
 
-    ArchivistProcess(NodeProcess process, SimulatedArchive archive) {
+    ArchivistProcess(ArchiveHost process, SimulatedArchive archive) {
         this.process = process;
         this.thread = new StepProcess(process, archive.store());
         this.archivist =
@@ -69,7 +69,7 @@ final class ArchivistProcess {
         if (assignment == null) {
             return IDLE_NANOS;
         }
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(process.node().wallClockMillis());
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis());
         boolean hasMore = archivist.step(assignment, nowMicros);
         status = Optional.of(archivist.status());
         return hasMore ? 0 : IDLE_NANOS;

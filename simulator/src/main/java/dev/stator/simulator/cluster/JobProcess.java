@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 final class JobProcess {
     private static final long READER_BYTES = 64 << 10;
 
-    private final NodeProcess process;
+    private final ArchiveHost process;
     private final StepProcess thread;
     private final ArchiveWorker worker;
 
-    JobProcess(NodeProcess process, SimulatedArchive archive) {
+    JobProcess(ArchiveHost process, SimulatedArchive archive) {
         this.process = process;
         this.thread = new StepProcess(process, archive.store());
         String cluster = archive.cluster().toString();
@@ -31,8 +31,7 @@ final class JobProcess {
     }
 
     void start() {
-        thread.start(() ->
-                process.node().clock().realNanos(TimeUnit.MILLISECONDS.toNanos(worker.step())));
+        thread.start(() -> process.clock().realNanos(TimeUnit.MILLISECONDS.toNanos(worker.step())));
     }
 
     JobWorker worker() {
@@ -40,8 +39,7 @@ final class JobProcess {
     }
 
     private void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
-        process.node().cluster().observer().loads(table);
-        List<LoadPort.Row> sent = WrongArchives.plant(process.node().bug(), rows);
-        process.after(0, () -> process.router().load(table, sent, then));
+        List<LoadPort.Row> sent = WrongArchives.plant(process.bug(), rows);
+        process.load(table, sent, then);
     }
 }

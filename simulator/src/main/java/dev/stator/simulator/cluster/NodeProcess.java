@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.port.ShardSetup;
@@ -10,11 +11,15 @@ import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storage.changelog.Backlog;
 import dev.stator.storage.changelog.ChangeLog;
@@ -33,13 +38,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * One run of a node, from its start to its crash: shards, WAL, store, MemDS, auto-admin and a
  * router, put together as the server does it. What it has planned is not done any more once it has
  * ended, and waits while it is paused.
  */
-final class NodeProcess {
+final class NodeProcess implements ArchiveHost {
     /** What comes within this time goes into the same batch as what waited. */
     private static final long PLANTED_BATCH_NANOS = 20_000_000;
 
@@ -113,7 +119,10 @@ final class NodeProcess {
                         Address.memDs(node.id()),
                         node.cluster().network()::send,
                         tableNews::changed);
-        this.archive = node.cluster().archive().map(given -> new ArchiveProcess(this, given));
+        this.archive =
+                node.cluster()
+                        .archive()
+                        .map(given -> new ArchiveProcess(this, given, spool.orElseThrow()));
         this.admin = new AdminProcess(this);
         this.router = new RouterProcess(this);
     }
@@ -374,14 +383,65 @@ final class NodeProcess {
                 : shards.get(Math.floorMod(envelope.to().instance(), shards.size()));
     }
 
+    // ---- For the threads that use the archive
+
+    @Override
+    public NodeId id() {
+        return node.id();
+    }
+
+    @Override
+    public Simulation simulation() {
+        return node.simulation();
+    }
+
+    @Override
+    public PlantedBug bug() {
+        return node.bug();
+    }
+
+    @Override
+    public NodeConditions conditions() {
+        return node.conditions();
+    }
+
+    @Override
+    public NodeClock clock() {
+        return node.clock();
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return node.wallClockMillis();
+    }
+
+    @Override
+    public void afterBatches(Runnable action) {
+        storeProcess.afterBatches(action);
+    }
+
+    @Override
+    public boolean maySpool() {
+        Versions versions = node.cluster().versions();
+        return !versions.isUpgrade() || versions.inForceAt(node) >= FeatureLevel.ARCHIVE;
+    }
+
+    @Override
+    public void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
+        node.cluster().observer().loads(table);
+        after(0, () -> router.load(table, rows, then));
+    }
+
     // ---- Time, pauses, the end
 
     /** The machine's clock, as this process reads it. */
-    long clockNanos() {
+    @Override
+    public long clockNanos() {
         return batchClockNanos.orElseGet(node.clock()::nanos);
     }
 
-    void after(long realNanos, Runnable action) {
+    @Override
+    public void after(long realNanos, Runnable action) {
         node.simulation().after(realNanos, () -> run(action));
     }
 

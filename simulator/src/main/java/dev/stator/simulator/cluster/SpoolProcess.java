@@ -6,7 +6,6 @@ import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.storage.archive.spool.Spool;
 import dev.stator.storage.archive.spool.SpoolHost;
 import dev.stator.storage.archive.spool.SpoolOptions;
@@ -29,7 +28,7 @@ final class SpoolProcess {
     private static final long QUEUED_BYTES_MAX = 64L << 20;
     private static final long RETRY_NANOS = 250_000_000;
 
-    private final NodeProcess process;
+    private final ArchiveHost process;
     private final NodeFiles files;
     private final long settleLagMicros;
     private final SplittableRandom random;
@@ -41,15 +40,15 @@ final class SpoolProcess {
      * @param shards a live list, which has all shards by the {@link #start}
      */
     SpoolProcess(
-            NodeProcess process,
+            ArchiveHost process,
             NodeFiles files,
             SimulatedArchive archive,
-            List<ShardProcess> shards) {
+            List<? extends Uploader.Shard> shards) {
         this.process = process;
         this.files = files;
         this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
         this.uploads = new StepProcess(process, archive.store());
-        this.random = process.node().simulation().split();
+        this.random = process.simulation().split();
         Host host = new Host();
         this.spool =
                 Spool.open(
@@ -64,7 +63,7 @@ final class SpoolProcess {
                         uploads.store(),
                         archive.seal(),
                         archive.cluster().toString(),
-                        process.node().id(),
+                        process.id(),
                         files.runs().name(),
                         TimeUnit.MILLISECONDS.toNanos(archive.uploadPeriodMillis()),
                         settleLagMicros);
@@ -85,7 +84,7 @@ final class SpoolProcess {
 
     private long step() {
         try {
-            return process.node().clock().realNanos(uploader.step(process.clockNanos()));
+            return process.clock().realNanos(uploader.step(process.clockNanos()));
         } catch (IOException e) {
             return RETRY_NANOS;
         }
@@ -102,10 +101,10 @@ final class SpoolProcess {
     SpoolPort portOf(Supplier<SnapshotView> view, Executor shard) {
         SpoolIntake intake =
                 WrongArchives.plant(
-                        process.node().bug(),
+                        process.bug(),
                         spool,
                         () ->
-                                TimeUnit.MILLISECONDS.toMicros(process.node().wallClockMillis())
+                                TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis())
                                         - settleLagMicros);
         return new SpoolPort() {
             @Override
@@ -128,17 +127,16 @@ final class SpoolProcess {
 
             @Override
             public void viewAfterBatches(Consumer<SnapshotView> then) {
-                process.storeProcess()
-                        .afterBatches(() -> {
-                            SnapshotView opened = view.get();
-                            shard.execute(() -> then.accept(opened));
-                        });
+                process.afterBatches(() -> {
+                    SnapshotView opened = view.get();
+                    shard.execute(() -> then.accept(opened));
+                });
             }
         };
     }
 
     private void afterSync(Runnable then) {
-        process.after(process.node().conditions().sync().draw(random), then);
+        process.after(process.conditions().sync().draw(random), then);
     }
 
     private final class Host implements SpoolHost {
@@ -154,9 +152,7 @@ final class SpoolProcess {
 
         @Override
         public boolean isAllowed() {
-            Versions versions = process.node().cluster().versions();
-            return !versions.isUpgrade()
-                    || versions.inForceAt(process.node()) >= FeatureLevel.ARCHIVE;
+            return process.maySpool();
         }
 
         /** A simulated full disk refuses writes of clients, and has room for the rest. */
@@ -167,7 +163,7 @@ final class SpoolProcess {
 
         @Override
         public long wallClockMillis() {
-            return process.node().wallClockMillis();
+            return process.wallClockMillis();
         }
 
         @Override

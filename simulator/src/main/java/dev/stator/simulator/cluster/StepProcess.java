@@ -8,7 +8,7 @@ final class StepProcess {
     /** What a step takes besides its calls. */
     private static final long STEP_NANOS = 200_000;
 
-    private final NodeProcess process;
+    private final ArchiveHost process;
     private final SimulatedObjectStore.Client client;
     private LongSupplier step = () -> STEP_NANOS;
 
@@ -18,9 +18,9 @@ final class StepProcess {
     private long busyUntilNanos;
     private boolean isWoken;
 
-    StepProcess(NodeProcess process, SimulatedObjectStore store) {
+    StepProcess(ArchiveHost process, SimulatedObjectStore store) {
         this.process = process;
-        this.client = store.connect(process.node().id());
+        this.client = store.connect(process.id());
     }
 
     /** Returns the store as this thread reaches it. */
@@ -46,7 +46,7 @@ final class StepProcess {
 
     private void plan(long waitNanos) {
         long own = ++planned;
-        long busyNanos = Math.max(0, busyUntilNanos - process.node().simulation().nowNanos());
+        long busyNanos = Math.max(0, busyUntilNanos - process.simulation().nowNanos());
         process.after(busyNanos + waitNanos, () -> run(own));
     }
 
@@ -56,8 +56,7 @@ final class StepProcess {
         }
         isWoken = false;
         long waitNanos = step.getAsLong();
-        busyUntilNanos =
-                process.node().simulation().nowNanos() + STEP_NANOS + client.takeSpentNanos();
+        busyUntilNanos = process.simulation().nowNanos() + STEP_NANOS + client.takeSpentNanos();
         plan(isWoken ? 0 : waitNanos);
     }
 }

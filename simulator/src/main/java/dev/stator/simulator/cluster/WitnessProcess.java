@@ -27,8 +27,8 @@ final class WitnessProcess {
     private final Queue<Runnable> reads = new ArrayDeque<>();
     private boolean isStarted;
 
-    WitnessProcess(NodeProcess process, SimulatedArchive archive) {
-        this.simulation = process.node().simulation();
+    WitnessProcess(ArchiveHost process, SimulatedArchive archive) {
+        this.simulation = process.simulation();
         this.thread = new StepProcess(process, archive.store());
         String cluster = archive.cluster().toString();
         this.witness =

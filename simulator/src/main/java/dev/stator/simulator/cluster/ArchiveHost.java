@@ -1,0 +1,39 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.jobs.LoadPort;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
+import dev.stator.simulator.engine.NodeClock;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.plant.PlantedBug;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What the threads that use the archive need of their run of a node. */
+interface ArchiveHost {
+    NodeId id();
+
+    Simulation simulation();
+
+    PlantedBug bug();
+
+    NodeConditions conditions();
+
+    NodeClock clock();
+
+    long clockNanos();
+
+    long wallClockMillis();
+
+    /** Runs the action later, unless the run has ended by then. */
+    void after(long realNanos, Runnable action);
+
+    /** Runs the action when the store has the batches given so far, and no later ones. */
+    void afterBatches(Runnable action);
+
+    /** Returns whether the feature level in force allows a spool. */
+    boolean maySpool();
+
+    /** Has the node's router write rows of a restore. */
+    void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then);
+}
