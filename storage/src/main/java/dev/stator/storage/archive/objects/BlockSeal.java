@@ -39,7 +39,7 @@ public final class BlockSeal {
     private static final int ZSTD_LEVEL = 1;
 
     /** Below zero, Zstandard finds repetitions and leaves out the entropy coding of literals. */
-    private static final int QUICK_ZSTD_LEVEL = -1;
+    private static final int QUICK_ZSTD_LEVEL = -5;
 
     /** A sealed block is at most this much longer than its content. */
     public static final int OVERHEAD_BYTES_MAX = HEAD_BYTES + ENCRYPTION_BYTES + CHECKSUM_BYTES;

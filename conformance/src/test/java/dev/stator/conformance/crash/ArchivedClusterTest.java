@@ -1,0 +1,143 @@
+package dev.stator.conformance.crash;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.stator.conformance.clients.KeyedTable;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+
+/** Three processes archive into MinIO with a key, while the store and a node fail. */
+class ArchivedClusterTest {
+    private static final KeyedTable TABLE = new KeyedTable("songs", "p");
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final int KEYS = 12;
+    private static final String ZSTANDARD_MAGIC = new String(HexFormat.of().parseHex("28b52ffd"), ISO_8859_1);
+
+    @TempDir private Path directory;
+
+    private final Map<String, String> items = new HashMap<>();
+
+    private record Moment(Instant time, Map<String, String> items) {}
+
+    @Test
+    void momentsBeforeAndDuringAnOutageOfTheStoreAreRestored() throws Exception {
+        List<String> options = new ArrayList<>(Minio.JAVA_OPTIONS);
+        options.add("-Dstator.archiveUploadMillis=300");
+        options.add("-Dstator.archiveSettleMillis=1000");
+        ThreeProcesses cluster = new ThreeProcesses(directory, options.toArray(String[]::new));
+        Files.writeString(directory.resolve("key"), "5a".repeat(32));
+        try (Minio minio = new Minio(directory.resolve("minio"));
+                DynamoDbClient client = cluster.client("beta")) {
+            for (String name : ThreeProcesses.NAMES) {
+                cluster.startWith(
+                        name,
+                        "archive: s3://%s/here\narchiveEndpoint: %s\narchiveKeyFile: key"
+                                .formatted(Minio.BUCKET, minio.endpoint()));
+            }
+            cluster.createTable(TABLE);
+            patiently().until(() -> cluster.tool("admin", "archive").matches("(?s).*songs +1 +2.*"));
+            Moment before = write(client, 1);
+
+            minio.close();
+            cluster.kill("alpha"); // The first member runs the archivist.
+            Moment during = write(client, 2);
+            write(client, 3);
+            patiently().until(() -> cluster.tool("admin", "health").contains("beta cannot upload"));
+            minio.start();
+
+            assertRestores(cluster, client, before, "before");
+            assertRestores(cluster, client, during, "during");
+            assertThat(cluster.tool("admin", "archive")).doesNotContain("gap", "was left");
+            cluster.kill("beta", "gamma");
+            assertEncrypted(minio.store(Minio.BUCKET, "here/"));
+        } finally {
+            cluster.stop();
+        }
+    }
+
+    private static ConditionFactory patiently() {
+        return await().atMost(PATIENCE).ignoreExceptionsInstanceOf(SdkException.class);
+    }
+
+    /** Deletes a third of the items and changes the others. */
+    private Moment write(DynamoDbClient client, int round) {
+        for (int i = 0; i < KEYS; i++) {
+            String key = "key-" + i;
+            if ((i + round) % 3 == 0) {
+                items.remove(key);
+            } else {
+                items.put(key, "in the clear " + round);
+            }
+            patiently().pollDelay(Duration.ZERO).untilAsserted(() -> store(client, key));
+        }
+        Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS).plusMillis(10);
+        await().until(() -> Instant.now().isAfter(time.plusMillis(10)));
+        return new Moment(time, Map.copyOf(items));
+    }
+
+    private void store(DynamoDbClient client, String key) {
+        AttributeValue name = AttributeValue.fromS(key);
+        String value = items.get(key);
+        if (value == null) {
+            client.deleteItem(request -> request.tableName(TABLE.name()).key(Map.of("p", name)));
+        } else {
+            Map<String, AttributeValue> item = Map.of("p", name, "v", AttributeValue.fromS(value));
+            client.putItem(request -> request.tableName(TABLE.name()).item(item));
+        }
+    }
+
+    private static void assertRestores(
+            ThreeProcesses cluster, DynamoDbClient client, Moment moment, String target) {
+        String[] restore = {"admin", "restore", TABLE.name(), "--to", moment.time().toString(), "--as", target};
+        patiently()
+                .until(() -> {
+                    cluster.tool(restore);
+                    return client.listTables().tableNames().contains(target);
+                });
+        Map<String, String> restored =
+                patiently().until(() -> scan(client, target), Objects::nonNull);
+        assertThat(restored).isEqualTo(moment.items());
+    }
+
+    /** Fails until the table is whole. */
+    private static Map<String, String> scan(DynamoDbClient client, String table) {
+        return client.scan(request -> request.tableName(table).consistentRead(true)).items().stream()
+                .collect(
+                        Collectors.toMap(
+                                item -> Objects.requireNonNull(item.get("p")).s(),
+                                item -> Objects.requireNonNull(item.get("v")).s()));
+    }
+
+    private static void assertEncrypted(ObjectStore store) throws IOException {
+        List<ObjectStore.Listed> layers =
+                store.list("", "", ObjectStore.LIST_MAX).stream()
+                        .filter(object -> object.name().contains("/layers/"))
+                        .toList();
+        assertThat(layers).isNotEmpty();
+        for (ObjectStore.Listed layer : layers) {
+            assertThat(store.read(layer.name()))
+                    .asString(ISO_8859_1)
+                    .doesNotContain("in the clear", ZSTANDARD_MAGIC);
+        }
+    }
+}
