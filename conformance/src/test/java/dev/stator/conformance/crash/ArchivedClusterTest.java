@@ -31,7 +31,8 @@ class ArchivedClusterTest {
     private static final KeyedTable TABLE = new KeyedTable("songs", "p");
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int KEYS = 12;
-    private static final String ZSTANDARD_MAGIC = new String(HexFormat.of().parseHex("28b52ffd"), ISO_8859_1);
+    private static final String ZSTANDARD_MAGIC =
+            new String(HexFormat.of().parseHex("28b52ffd"), ISO_8859_1);
 
     @TempDir private Path directory;
 
@@ -55,7 +56,8 @@ class ArchivedClusterTest {
                                 .formatted(Minio.BUCKET, minio.endpoint()));
             }
             cluster.createTable(TABLE);
-            patiently().until(() -> cluster.tool("admin", "archive").matches("(?s).*songs +1 +2.*"));
+            patiently()
+                    .until(() -> cluster.tool("admin", "archive").matches("(?s).*songs +1 +2.*"));
             Moment before = write(client, 1);
 
             minio.close();
@@ -108,7 +110,9 @@ class ArchivedClusterTest {
 
     private static void assertRestores(
             ThreeProcesses cluster, DynamoDbClient client, Moment moment, String target) {
-        String[] restore = {"admin", "restore", TABLE.name(), "--to", moment.time().toString(), "--as", target};
+        String[] restore = {
+            "admin", "restore", TABLE.name(), "--to", moment.time().toString(), "--as", target
+        };
         patiently()
                 .until(() -> {
                     cluster.tool(restore);
@@ -121,7 +125,10 @@ class ArchivedClusterTest {
 
     /** Fails until the table is whole. */
     private static Map<String, String> scan(DynamoDbClient client, String table) {
-        return client.scan(request -> request.tableName(table).consistentRead(true)).items().stream()
+        return client
+                .scan(request -> request.tableName(table).consistentRead(true))
+                .items()
+                .stream()
                 .collect(
                         Collectors.toMap(
                                 item -> Objects.requireNonNull(item.get("p")).s(),

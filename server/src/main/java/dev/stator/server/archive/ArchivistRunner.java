@@ -84,7 +84,12 @@ final class ArchivistRunner implements AutoCloseable {
         }
         try {
             if (archivist == null) {
-                archivist = new Archivist(access.store(), access.seal(), access.cluster().toString(), options);
+                archivist =
+                        new Archivist(
+                                access.store(),
+                                access.seal(),
+                                access.cluster().toString(),
+                                options);
             }
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
             boolean hasMore = archivist.step(present, nowMicros);

@@ -91,9 +91,12 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
         return share(heapBytes, 2, 64 * MIB);
     }
 
-    /** For the objects of the default archive of a process that keeps its data in memory. */
+    /**
+     * The size of the default archive of a process that keeps its data in memory. Like that data,
+     * it lies beside the shares. When it is full, it takes a quarter of the heap with the spools.
+     */
     public long archiveBytes() {
-        return share(heapBytes, 8, 4096 * MIB);
+        return share(heapBytes, 6, 4096 * MIB);
     }
 
     // ---- The heap of each node

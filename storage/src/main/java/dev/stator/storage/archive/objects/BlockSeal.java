@@ -57,7 +57,10 @@ public final class BlockSeal {
         this.zstdLevel = zstdLevel;
     }
 
-    /** Returns a seal with the same keys that is faster and compresses less, for short-lived objects. */
+    /**
+     * Returns a seal with the same keys that is faster and compresses less, for short-lived
+     * objects.
+     */
     public BlockSeal quick() {
         return new BlockSeal(keys, QUICK_ZSTD_LEVEL);
     }
