@@ -60,7 +60,7 @@ class ArchivedClusterTest {
                     .until(() -> cluster.tool("admin", "archive").matches("(?s).*songs +1 +2.*"));
             Moment before = write(client, 1);
 
-            minio.close();
+            minio.kill();
             cluster.kill("alpha"); // The first member runs the archivist.
             Moment during = write(client, 2);
             write(client, 3);

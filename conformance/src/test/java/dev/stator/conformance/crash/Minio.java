@@ -115,10 +115,14 @@ final class Minio implements AutoCloseable {
     }
 
     /** Kills the server. It can be started again. */
-    @Override
-    public void close() {
+    void kill() {
         if (process != null) {
             process.destroyForcibly().onExit().join();
         }
+    }
+
+    @Override
+    public void close() {
+        kill();
     }
 }
