@@ -103,7 +103,8 @@ final class Described {
     private static boolean isUnsaid(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
                 || (name.equals("timeLeftMillis") && Integer.valueOf(0).equals(value))
-                || ((name.equals("recovery") || name.equals("restore")) && value == null)
+                || (List.of("recovery", "restore", "restoredAtMillis").contains(name)
+                        && value == null)
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("usage") && Optional.empty().equals(value));
     }

@@ -299,6 +299,7 @@ public final class TableDescriptorCodec {
         writer.bool("DeletionProtection", settings.deletionProtection()).record("Tags", tags);
         writeRecovery(writer, settings.recovery());
         writeRestore(writer, settings.restore());
+        writer.number("RestoredAtMillis", settings.restoredAtMillis());
     }
 
     private static void writeRecovery(FieldWriter writer, @Nullable PointInTimeRecovery recovery) {
@@ -392,7 +393,8 @@ public final class TableDescriptorCodec {
                 reader.bool("DeletionProtection"),
                 tags,
                 readRecovery(reader),
-                readRestore(reader));
+                readRestore(reader),
+                reader.numberIfPresent("RestoredAtMillis"));
     }
 
     private static Encryption readEncryption(FieldReader reader) {

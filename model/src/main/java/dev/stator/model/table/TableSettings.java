@@ -13,6 +13,7 @@ import java.util.SequencedMap;
  * @param timeToLive null where it was never set
  * @param recovery null where point-in-time recovery is disabled
  * @param restore null unless a restore is filling the table
+ * @param restoredAtMillis when a restore had filled the table; null if none has
  */
 public record TableSettings(
         Billing billing,
@@ -22,7 +23,8 @@ public record TableSettings(
         boolean deletionProtection,
         SequencedMap<String, String> tags,
         @Nullable PointInTimeRecovery recovery,
-        @Nullable Restore restore) {
+        @Nullable Restore restore,
+        @Nullable Long restoredAtMillis) {
     public TableSettings {
         tags = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(tags));
     }
@@ -36,6 +38,7 @@ public record TableSettings(
                 null,
                 false,
                 new LinkedHashMap<>(),
+                null,
                 null,
                 null);
     }
@@ -99,27 +102,67 @@ public record TableSettings(
 
     public TableSettings withBilling(Billing changed) {
         return new TableSettings(
-                changed, storage, stream, timeToLive, deletionProtection, tags, recovery, restore);
+                changed,
+                storage,
+                stream,
+                timeToLive,
+                deletionProtection,
+                tags,
+                recovery,
+                restore,
+                restoredAtMillis);
     }
 
     public TableSettings withStorage(Storage changed) {
         return new TableSettings(
-                billing, changed, stream, timeToLive, deletionProtection, tags, recovery, restore);
+                billing,
+                changed,
+                stream,
+                timeToLive,
+                deletionProtection,
+                tags,
+                recovery,
+                restore,
+                restoredAtMillis);
     }
 
     public TableSettings withStream(@Nullable Stream changed) {
         return new TableSettings(
-                billing, storage, changed, timeToLive, deletionProtection, tags, recovery, restore);
+                billing,
+                storage,
+                changed,
+                timeToLive,
+                deletionProtection,
+                tags,
+                recovery,
+                restore,
+                restoredAtMillis);
     }
 
     public TableSettings withTimeToLive(@Nullable TimeToLive changed) {
         return new TableSettings(
-                billing, storage, stream, changed, deletionProtection, tags, recovery, restore);
+                billing,
+                storage,
+                stream,
+                changed,
+                deletionProtection,
+                tags,
+                recovery,
+                restore,
+                restoredAtMillis);
     }
 
     public TableSettings withDeletionProtection(boolean changed) {
         return new TableSettings(
-                billing, storage, stream, timeToLive, changed, tags, recovery, restore);
+                billing,
+                storage,
+                stream,
+                timeToLive,
+                changed,
+                tags,
+                recovery,
+                restore,
+                restoredAtMillis);
     }
 
     public TableSettings withTags(SequencedMap<String, String> changed) {
@@ -131,16 +174,47 @@ public record TableSettings(
                 deletionProtection,
                 changed,
                 recovery,
-                restore);
+                restore,
+                restoredAtMillis);
     }
 
     public TableSettings withRecovery(@Nullable PointInTimeRecovery changed) {
         return new TableSettings(
-                billing, storage, stream, timeToLive, deletionProtection, tags, changed, restore);
+                billing,
+                storage,
+                stream,
+                timeToLive,
+                deletionProtection,
+                tags,
+                changed,
+                restore,
+                restoredAtMillis);
     }
 
     public TableSettings withRestore(@Nullable Restore changed) {
         return new TableSettings(
-                billing, storage, stream, timeToLive, deletionProtection, tags, recovery, changed);
+                billing,
+                storage,
+                stream,
+                timeToLive,
+                deletionProtection,
+                tags,
+                recovery,
+                changed,
+                restoredAtMillis);
+    }
+
+    /** Returns the settings after the restore has filled the table. */
+    public TableSettings restoredAt(long nowMillis) {
+        return new TableSettings(
+                billing,
+                storage,
+                stream,
+                timeToLive,
+                deletionProtection,
+                tags,
+                recovery,
+                null,
+                nowMillis);
     }
 }

@@ -171,6 +171,7 @@ class TableDescriptorCodecTest {
                 true,
                 tags,
                 null,
+                null,
                 null);
     }
 

@@ -116,7 +116,9 @@ final class StoredLevels {
     }
 
     private static int ofTable(Item item) {
-        if (item.get("PointInTimeRecovery") != null || item.get("Restore") != null) {
+        if (item.get("PointInTimeRecovery") != null
+                || item.get("Restore") != null
+                || item.get("RestoredAtMillis") != null) {
             return 9;
         }
         if (item.get("Pages") != null || item.get("Splits") != null) {

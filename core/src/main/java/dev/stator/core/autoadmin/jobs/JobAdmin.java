@@ -87,6 +87,7 @@ public final class JobAdmin {
         if (isQuiet() && assigned.isEmpty()) {
             return;
         }
+        restores.tick();
         List<JobOrder> orders = new ArrayList<>();
         for (Job job : stored().jobs()) {
             if (job.hasEnded()) {
@@ -103,7 +104,7 @@ public final class JobAdmin {
             }
         }
         assign(orders);
-        restores.hurry();
+
         if (!writing && !changes(isCheckpointDue()).isEmpty()) {
             writing = true;
             context.tasks().submit(new WriteTask());

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.jobs;
 
+import java.util.OptionalLong;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
@@ -28,10 +29,18 @@ import java.util.function.Function;
  */
 final class Restores {
     /**
-     * For so long a job waits for the source's window to reach its moment; a new table may not be
-     * in the manifest yet. After that the worker's reader tells whether the moment can still come.
+     * A job that has loaded nothing waits until the source's window has reached its moment: the
+     * manifest may lack a new table, or the last entries of a deleted one. When the archive has
+     * worked for so long, the job goes to the worker all the same, whose reader tells whether the
+     * moment can still come.
      */
     static final long SETTLING_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    /**
+     * The demands for uploads are spaced by this part of the time that the youngest waiting job has
+     * waited.
+     */
+    private static final int DEMAND_SPACING = 10;
 
     private final AdminContext context;
     private final ArchiveAdmin archive;
@@ -42,9 +51,13 @@ final class Restores {
     /** The jobs whose target's record is being changed. */
     private final Set<Long> changing = new TreeSet<>();
 
+    private long workingSinceMillis;
+    private long demandedMillis;
+
     Restores(AdminContext context, ArchiveAdmin archive) {
         this.context = context;
         this.archive = archive;
+        this.workingSinceMillis = context.wallMillis();
     }
 
     void changed(TableRecord record) {
@@ -122,15 +135,22 @@ final class Restores {
         if (archive.epoch().isEmpty()) {
             return Optional.of("the archive is not open yet");
         }
-        boolean isYoung = context.wallMillis() - job.startedMillis() < SETTLING_MILLIS;
-        return isYoung && isAhead(restoreOf(target))
-                ? Optional.of("the archive has not reached the moment yet")
+        long waitedMillis =
+                context.wallMillis() - Math.max(job.startedMillis(), workingSinceMillis);
+        boolean waits =
+                job.progress().after().isEmpty()
+                        && waitedMillis < SETTLING_MILLIS
+                        && !hasReached(restoreOf(target));
+        return waits
+                ? Optional.of(outage().orElse("the archive has not reached the moment yet"))
                 : Optional.empty();
     }
 
-    /** Returns whether the source is still archived, and its window has not reached the moment. */
-    private boolean isAhead(Restore restore) {
-        return archive.isArchived(restore.source()) && !hasReached(restore);
+    /** Returns the error that keeps some node's entries from the archive. */
+    private Optional<String> outage() {
+        return context.records().nodes().nodes().stream()
+                .flatMap(node -> archive.obstacleOf(node.node()).stream())
+                .findFirst();
     }
 
     private boolean hasReached(Restore restore) {
@@ -152,14 +172,29 @@ final class Restores {
         };
     }
 
-    /** Asks for uploads while a restore waits for a moment that the archive has not reached. */
-    void hurry() {
-        boolean waits =
+    /**
+     * Notes outages, and asks for uploads, while a restore waits for a moment that the archive has
+     * not reached.
+     */
+    void tick() {
+        OptionalLong youngestMillis =
                 targets.values().stream()
-                        .anyMatch(target ->
+                        .filter(target ->
                                 target.isIn(Restore.Phase.LOADING)
-                                        && !hasReached(restoreOf(target)));
-        if (waits && context.host().settlesAtOnce()) {
+                                        && !hasReached(restoreOf(target)))
+                        .mapToLong(target -> target.table().identity().createdAtMillis())
+                        .max();
+        if (youngestMillis.isEmpty()) {
+            return;
+        }
+        long nowMillis = context.wallMillis();
+        if (archive.epoch().isEmpty() || outage().isPresent()) {
+            workingSinceMillis = nowMillis;
+        }
+        if (context.host().settlesAtOnce()
+                && Math.abs(nowMillis - demandedMillis)
+                        >= (nowMillis - youngestMillis.getAsLong()) / DEMAND_SPACING) {
+            demandedMillis = nowMillis;
             archive.settle(0, () -> {});
         }
     }

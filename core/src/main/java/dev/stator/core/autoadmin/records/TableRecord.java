@@ -172,8 +172,8 @@ public record TableRecord(
         return restore != null && restore.phase() == phase;
     }
 
-    /** Returns the next version, with another state of the restore or without one. */
-    public TableRecord withRestore(@Nullable Restore restore) {
+    /** Returns the next version, with another state of the restore. */
+    public TableRecord withRestore(Restore restore) {
         return changed(table.withSettings(table.settings().withRestore(restore)));
     }
 

@@ -207,7 +207,15 @@ public final class RecoveryAdmin {
             TableDescriptor source,
             Consumer<AdminResponse> reply) {
         long nowMillis = context.wallMillis();
-        RestorableTimes times = times(source, source.identity().createdAtMillis());
+        // The archive also has the moments at which a restored source held only a part of its
+        // items.
+        Long restoredAtMillis = source.settings().restoredAtMillis();
+        RestorableTimes times =
+                times(
+                        source,
+                        restoredAtMillis == null
+                                ? source.identity().createdAtMillis()
+                                : restoredAtMillis);
         boolean isArchived = archive.isArchived(source.id());
         Optional<ApiError> refusal;
         if (source.isRestoring()) {

@@ -52,9 +52,4 @@ final class RecoveryErrors {
     static ApiError notOpen() {
         return unreadable("it is not open yet, or its object store does not answer");
     }
-
-    static ApiError stillNeeded(String tableName) {
-        return new ApiError.ContinuousBackupsUnavailable(
-                "A restore of table " + tableName + " waits for the archive. Please retry later");
-    }
 }

@@ -1,9 +1,6 @@
 package dev.stator.core.autoadmin.recovery;
 
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
-import java.util.Objects;
-import dev.stator.model.table.Restore;
-import dev.stator.model.table.TableId;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.TableRecord;
@@ -49,27 +46,10 @@ final class RecoveryTask extends ClientTask {
             fail(RecoveryErrors.NO_ARCHIVE);
         } else if (before.status() == TableStatus.CREATING || before.table().isRestoring()) {
             fail(RecoveryErrors.beingCreated(request.tableName()));
-        } else if (request.periodDays() <= 0 && isAwaited(before.id())) {
-            fail(RecoveryErrors.stillNeeded(request.tableName()));
+
         } else {
             change(before);
         }
-    }
-
-    /**
-     * Returns whether a restore waits for a moment that the archive would never reach without the
-     * setting.
-     */
-    private boolean isAwaited(TableId source) {
-        return archive.isAvailable()
-                && !archive.archivesAll()
-                && tables().all().stream()
-                        .filter(record -> record.isIn(Restore.Phase.LOADING))
-                        .map(record -> Objects.requireNonNull(record.table().settings().restore()))
-                        .anyMatch(restore ->
-                                restore.source().equals(source)
-                                        && !RestorableTimes.hasReached(
-                                                archive.window(source), restore.atMillis()));
     }
 
     private void change(TableRecord before) {

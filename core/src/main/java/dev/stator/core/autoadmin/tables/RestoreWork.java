@@ -1,12 +1,12 @@
 package dev.stator.core.autoadmin.tables;
 
+import dev.stator.model.table.TableDescriptor;
+import java.util.function.UnaryOperator;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableId;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Optional;
@@ -65,25 +65,31 @@ final class RestoreWork implements Work {
                     defining.ask();
                 }
                 if (indexes.stream().allMatch(defining::isBackfilled)) {
-                    commit(restore.in(Restore.Phase.OPENING));
+                    commit(record -> record.withRestore(restore.in(Restore.Phase.OPENING)));
                 }
             }
             case OPENING -> {
                 if (context.feed().isTold(table)) {
-                    commit(null);
+                    commit(this::restored);
                 }
             }
         }
     }
 
-    private void commit(@Nullable Restore next) {
+    private TableRecord restored(TableRecord record) {
+        TableDescriptor filled = record.table();
+        return record.changed(
+                filled.withSettings(filled.settings().restoredAt(context.wallMillis())));
+    }
+
+    private void commit(UnaryOperator<TableRecord> change) {
         if (!committing && isJobRunning()) {
             committing = true;
             context.change(
                     table,
                     record ->
                             isFor(record) && isJobRunning()
-                                    ? Optional.of(record.withRestore(next))
+                                    ? Optional.of(change.apply(record))
                                     : Optional.empty(),
                     () -> committing = false);
         }

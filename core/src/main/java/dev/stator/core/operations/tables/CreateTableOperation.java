@@ -171,6 +171,7 @@ public final class CreateTableOperation {
                 options.deletionProtectionEnabled().orElse(false),
                 tags,
                 null,
+                null,
                 null);
     }
 }

@@ -63,7 +63,6 @@ class RestoreJobTest {
     private List<Window> windows = List.of();
     private long enabledMillis;
     private boolean isStoreAway;
-    private boolean archivesAll = true;
 
     /** The archivist and the worker of one node. */
     private final class Node implements ArchivePort, JobWorker {
@@ -83,7 +82,7 @@ class RestoreJobTest {
 
         @Override
         public boolean archivesAll() {
-            return archivesAll;
+            return true;
         }
 
         @Override
@@ -377,15 +376,22 @@ class RestoreJobTest {
     }
 
     @Test
-    void recoveryStaysEnabledWhileARestoreNeedsItsNextUploads() {
-        archivesAll = false;
-        settleUpTo(enabledMillis - 1_000);
-        world.ask(restore(TARGET, enabledMillis));
-        AdminRequest disable = new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0);
-        assertThat(refused(disable).message()).contains("waits for the archive");
+    void anOperatorCannotRestoreAMomentAtWhichTheSourceWasBeingRestored() {
+        begin();
+        long loadingMillis = world.wallMillis();
+        node(NODE_A).report(JobWorker.State.DONE, ALL, "");
+        assertOpens();
 
-        settleUpTo(enabledMillis + 1);
-        assertThat(world.ask(disable)).isEqualTo(AdminResponse.Recovery.DISABLED);
+        assertThat(
+                        refused(
+                                new AdminRequest.RestoreArchivedTable(
+                                        ACCOUNT, TARGET, "again", loadingMillis)))
+                .isInstanceOf(ApiError.InvalidRestoreTime.class);
+        assertThat(
+                        world.ask(
+                                new AdminRequest.RestoreArchivedTable(
+                                        ACCOUNT, TARGET, "again", world.wallMillis())))
+                .isInstanceOf(AdminResponse.Table.class);
     }
 
     @Test
