@@ -23,7 +23,8 @@ final class ArchiveListingCodec {
                             Finding.Kind.OBJECT_MISSING,
                             Finding.Kind.OBJECT_ALTERED,
                             Finding.Kind.CONTRADICTED,
-                            Finding.Kind.TOO_LARGE));
+                            Finding.Kind.TOO_LARGE,
+                            Finding.Kind.LATE_WRITE));
 
     private ArchiveListingCodec() {}
 

@@ -184,7 +184,9 @@ public record ArchiveStatus(
             /** The scrub has found that the archive differs from replicas that agree. */
             CONTRADICTED,
             /** A table does not fit into the archive's bound of size, and is given up. */
-            TOO_LARGE
+            TOO_LARGE,
+            /** A leader has stamped a write with a time that was settled already. */
+            LATE_WRITE
         }
     }
 

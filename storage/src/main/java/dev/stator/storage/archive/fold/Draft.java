@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The next manifest of an epoch, as the archivist's tasks change it. */
 final class Draft {
+    /** Nodes upload much more often, unless the store is away. */
+    private static final long SILENCE_MICROS = TimeUnit.MINUTES.toMicros(5);
+
     private final ArchivistOptions options;
     private final long token;
     private final List<Layer> layers;
@@ -40,6 +43,7 @@ final class Draft {
     private long number;
 
     private long fullMergeMicros;
+    private long finishedMicros;
     private long layersBegun;
     private long nowMicros;
 
@@ -54,6 +58,7 @@ final class Draft {
         this.token = token;
         this.number = number;
         fullMergeMicros = manifest.head().fullMergeMicros();
+        finishedMicros = manifest.head().publishedMicros();
         layers = new ArrayList<>(manifest.layers());
         manifest.tables().forEach(table -> tables.put(table.id(), new DraftTable(table)));
         findings = new Findings(manifest.findings());
@@ -85,6 +90,10 @@ final class Draft {
 
     /** Returns the next manifest, and goes on as the draft of the one after it. */
     Manifest finish(List<Folded> folded) {
+        if (nowMicros - finishedMicros > SILENCE_MICROS) {
+            tables.values().forEach(table -> table.postponeEnd(nowMicros));
+        }
+        finishedMicros = nowMicros;
         tables.values().removeIf(table -> table.hasExpired(nowMicros, options.slackMicros()));
         tables.values().forEach(table -> table.age(nowMicros, options.slackMicros()));
         findings.closeIf(this::isOver);

@@ -218,6 +218,12 @@ final class DraftChain {
         splits.headMap(lsn, true).clear();
     }
 
+    void beginLater(long fromMicros) {
+        if (span != null && span.fromMicros() < fromMicros) {
+            span = new Span(span.range(), span.floor(), fromMicros, 0);
+        }
+    }
+
     /** Takes back the chain's span, and refuses every base that is not above all its versions. */
     void breakAbove(long lsn) {
         long highest = ahead.isEmpty() ? reachedLsn : ahead.lastEntry().getValue();

@@ -32,6 +32,8 @@ final class DraftTable {
     /** When the table came back into the archive; entries from before were not spooled. */
     private long resumedMicros;
 
+    private boolean isEndPostponed;
+
     DraftTable(TableId id, long nowMicros) {
         this.id = id;
         this.beganMicros = nowMicros;
@@ -145,6 +147,25 @@ final class DraftTable {
                 chain.breakAbove(0);
             }
         }
+        endBefore(isAffected, fromMicros);
+    }
+
+    /**
+     * Makes a gap in a chain's keys, after which its span goes on from the same floor. Returns
+     * whether the span had moments in it.
+     */
+    boolean leaveOut(DraftChain chain, long fromMicros, long toMicros) {
+        Span span = chain.span();
+        if (span == null) {
+            return false;
+        }
+        end(span);
+        endBefore(range -> range.intersect(span.range()).isPresent(), fromMicros);
+        chain.beginLater(toMicros);
+        return !span.isEmpty() && span.toMicros() >= fromMicros;
+    }
+
+    private void endBefore(Predicate<KeyRange> isAffected, long fromMicros) {
         ended.replaceAll(span ->
                 isAffected.test(span.range())
                         ? span.to(Math.min(span.toMicros(), Math.max(0, fromMicros - 1)))
@@ -190,6 +211,17 @@ final class DraftTable {
 
     void end(long nowMicros) {
         endedMicros = nowMicros;
+    }
+
+    /**
+     * Readers give an ended table some minutes for its last log objects. Those begin again, once,
+     * after a time in which no node could upload.
+     */
+    void postponeEnd(long nowMicros) {
+        if (hasEnded() && isPinned() && !isEndPostponed) {
+            isEndPostponed = true;
+            endedMicros = nowMicros;
+        }
     }
 
     /** A moment before the horizon can be pinned only if it was so all along. */

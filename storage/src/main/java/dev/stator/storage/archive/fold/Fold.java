@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.replication.NodeId;
@@ -142,6 +143,7 @@ final class Fold {
             case ArchiveRecord.Entry entry -> {
                 if (isNew(table, chain, entry)) {
                     buffer.add(table.id(), Rank.ofEntry(entry.lsn()), entry.versions());
+                    checkPromise(table, chain, entry);
                 }
             }
             case ArchiveRecord.Split split -> {
@@ -166,6 +168,27 @@ final class Fold {
             }
         }
         table.handOver(chain);
+    }
+
+    /**
+     * A leader whose clock is far behind stamps writes with settled times. Restores would have such
+     * a write at moments before it was made, which was at some time up to now.
+     */
+    private void checkPromise(DraftTable table, DraftChain chain, ArchiveRecord.Entry entry) {
+        long settled = chain.settledMicros(entry.lsn() - 1);
+        for (Version version : entry.versions()) {
+            long micros = version.timestampMicros();
+            if (micros <= settled
+                    && settled <= draft.nowMicros() + MARK_AHEAD_MICROS_MAX
+                    && table.leaveOut(chain, micros, Math.max(settled + 1, draft.nowMicros()))) {
+                String detail =
+                        "the write with LSN %d is stamped %d ms before the settled time, so a leader's clock is wrong"
+                                .formatted(
+                                        entry.lsn(),
+                                        TimeUnit.MICROSECONDS.toMillis(settled - micros));
+                draft.found(Kind.LATE_WRITE, chain, entry.lsn(), detail);
+            }
+        }
     }
 
     /** A fresh mark that agrees with this clock shows that promises beyond both are given up. */

@@ -8,6 +8,9 @@ import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +53,7 @@ final class OpenEpoch {
     private @Nullable Manifest proposed;
 
     private @Nullable ArchiveAssignment followed;
-    private Task turn = Task.FOLD;
+    private final Deque<Task> turns = new ArrayDeque<>(List.of(Task.values()));
     private int mergeSteps;
     private boolean isOvertaken;
 
@@ -101,14 +104,14 @@ final class OpenEpoch {
 
     private boolean runNextTask(long nowMicros) {
         // A task that fails may have changed the draft, which must be published before the next.
-        for (int tried = 0; tried < Task.values().length && !draft.isChanged(); tried++) {
-            Task task = turn;
+        for (int tried = 0; tried < turns.size() && !draft.isChanged(); tried++) {
+            Task task = turns.element();
             boolean hasWorked =
                     attempts.computeIfAbsent(task, _ -> new Attempts())
                             .run(() -> run(task), nowMicros);
             if (task != Task.MERGE || !hasWorked || ++mergeSteps >= merges.stepsPerFold()) {
                 mergeSteps = 0;
-                turn = Task.values()[(task.ordinal() + 1) % Task.values().length];
+                turns.add(turns.remove());
             }
             if (hasWorked) {
                 return true;

@@ -9,6 +9,8 @@ import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.WrongKeyException;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -43,11 +45,11 @@ final class Sweep {
             Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/[0-9a-f]{8}");
 
     private enum Stage {
+        IDLE,
         MANIFESTS,
         LAYERS,
         EPOCHS,
-        LOGS,
-        DONE
+        LOGS
     }
 
     private final Epoch epoch;
@@ -56,7 +58,9 @@ final class Sweep {
     private final Trash trash;
     private final Predicate<Layer.Id> isBeingWritten;
 
-    private Stage stage = Stage.DONE;
+    /** The present stage is the first. */
+    private final Deque<Stage> stages = new ArrayDeque<>(List.of(Stage.values()));
+
     private String after = "";
     private long beganMicros;
     private boolean hasOtherEpoch;
@@ -90,19 +94,19 @@ final class Sweep {
             return false;
         }
         boolean isStageDone =
-                switch (stage) {
+                switch (stages.element()) {
                     case MANIFESTS -> sweepManifests();
                     case LAYERS -> sweepPage(epoch.layersPrefix(), this::isOrphanPart);
                     case EPOCHS -> sweepEpoch();
                     case LOGS ->
                             sweepPage(LogObjectName.prefix(epoch.cluster()), this::isUnneededLog);
-                    case DONE -> beginIfDue();
+                    case IDLE -> beginIfDue();
                 };
         if (isStageDone) {
-            stage = Stage.values()[(stage.ordinal() + 1) % Stage.values().length];
+            stages.add(stages.remove());
             after = "";
         }
-        return isStageDone || stage != Stage.DONE;
+        return isStageDone || stages.element() != Stage.IDLE;
     }
 
     private boolean beginIfDue() {

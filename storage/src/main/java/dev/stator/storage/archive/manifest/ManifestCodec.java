@@ -33,7 +33,8 @@ final class ManifestCodec {
                     Kind.OBJECT_MISSING,
                     Kind.OBJECT_ALTERED,
                     Kind.CONTRADICTED,
-                    Kind.TOO_LARGE);
+                    Kind.TOO_LARGE,
+                    Kind.LATE_WRITE);
 
     private ManifestCodec() {}
 

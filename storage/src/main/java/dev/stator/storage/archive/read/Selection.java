@@ -81,7 +81,7 @@ record Selection(
     /** Returns whether the newest span of a slice begins after the moment. */
     private static boolean isPassed(List<Span> spans, long micros) {
         return spans.stream()
-                .max(Comparator.comparingLong(Span::floor))
+                .max(Comparator.comparingLong(Span::floor).thenComparingLong(Span::fromMicros))
                 .filter(span -> span.fromMicros() > micros)
                 .isPresent();
     }

@@ -210,6 +210,31 @@ class ArchivistTest {
     }
 
     @Test
+    void aWriteAtASettledTimeLeavesAGapUpToItsFold() throws IOException {
+        long first = uploadAndFold(1, "a");
+        archive.nowMicros += 100 * SECOND;
+        uploadAndFold(1, "b");
+        for (int key = 2; key < 4; key++) {
+            archive.nowMicros += SECOND;
+            Version late = new Version(OneGroup.key(key), first + key, OneGroup.item("late"));
+            archive.upload(
+                    0, new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(late)));
+            archive.drain();
+        }
+        long folded = archive.nowMicros;
+        archive.upload(0, log.mark());
+
+        assertThat(archive.drain().wantedBases()).isEmpty();
+        assertThat(findings(false)).containsExactly(Kind.LATE_WRITE);
+        assertThat(log.window().gaps()).containsExactly(new Gap(first + 2, folded));
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(log.textsAt(folded)).containsExactly("b", "late", "late");
+        assertThatThrownBy(() -> log.textsAt(folded - 1))
+                .isInstanceOfSatisfying(
+                        NotRestorableException.class, e -> assertThat(e.isPending()).isFalse());
+    }
+
+    @Test
     void aMarkFromTheFutureIsIgnored() {
         long settled = uploadAndFold(1, "a");
         archive.upload(
@@ -305,6 +330,27 @@ class ArchivistTest {
         archive.drainAfter(DAY);
         archive.drainAfter(DAY);
         assertThat(store.names(archive.epoch().layersPrefix())).isEmpty();
+    }
+
+    @Test
+    void aDeletedTablesLastObjectsAreAwaitedAfterTheStoreWasAway() {
+        long moment = uploadAndFold(1, "a") + 1;
+        store.failureRate = 1;
+        archive.pins.add(new Pin(log.table, moment));
+        archive.tables.clear();
+        archive.drain();
+        store.failureRate = 0;
+        archive.nowMicros += 900 * SECOND;
+
+        for (int minute = 0; minute <= 10; minute++) {
+            archive.upload(1, List.of());
+            archive.drainAfter(60 * SECOND);
+            boolean isPending = minute < 10;
+            assertThatThrownBy(() -> log.textsAt(moment))
+                    .isInstanceOfSatisfying(
+                            NotRestorableException.class,
+                            e -> assertThat(e.isPending()).isEqualTo(isPending));
+        }
     }
 
     @Test
