@@ -31,7 +31,7 @@ class ArchivedHistoryTest {
 
     /** An even seed has the scrub too, with the archive as its witness. */
     @ParameterizedTest
-    @ValueSource(longs = {2_000_000})
+    @ValueSource(longs = {2_000_014, 2_000_017})
     void partitionsAreRebuiltAndTablesRestored(long seed) {
         Verdict verdict = new SimulationRun(seed, SHORT, new Trace(0, _ -> {})).run();
 
