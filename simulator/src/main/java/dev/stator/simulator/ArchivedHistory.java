@@ -132,9 +132,7 @@ final class ArchivedHistory {
             violation("a new epoch without a cause");
         }
         for (ArchiveStatus.Finding finding : status.findings()) {
-            if (finding.kind() == ArchiveStatus.Finding.Kind.HOLE
-                    ? mayHaveGaps()
-                    : faults.hasDamaged()) {
+            if (hasCause(finding)) {
                 simulation.happened(RareEvent.ARCHIVE_FINDING);
             } else {
                 violation("a false alarm: " + finding);
@@ -143,6 +141,15 @@ final class ArchivedHistory {
         if (!status.windows().isEmpty()) {
             read(status, status.windows().get(random.nextInt(status.windows().size())));
         }
+    }
+
+    private boolean hasCause(ArchiveStatus.Finding finding) {
+        return switch (finding.kind()) {
+            case HOLE -> mayHaveGaps();
+            case LATE_WRITE -> wasAClockWrong();
+            case OBJECT_MISSING, OBJECT_ALTERED -> faults.hasDamaged();
+            case COPIES_DIFFER, CONTRADICTED, TOO_LARGE -> false;
+        };
     }
 
     private void read(ArchiveStatus status, Window window) {

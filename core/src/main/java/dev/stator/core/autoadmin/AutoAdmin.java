@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.wire.ArchiveMessage.OrderSpool;
 import dev.stator.core.autoadmin.archive.SpoolReporter;
 import dev.stator.core.autoadmin.context.AdminClock;
 import dev.stator.core.autoadmin.context.AdminContext;
@@ -19,6 +18,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Message.OrderSpool;
 import dev.stator.core.wire.MetadataMessage.AskUsage;
 import dev.stator.core.wire.MetadataMessage.ContentsCounted;
 import dev.stator.core.wire.MetadataMessage.GroupContents;

@@ -21,13 +21,13 @@ import dev.stator.core.autoadmin.tables.TableAdmin;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.wire.ArchiveMessage.SpoolReported;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.Message.PartitionAnswer;
 import dev.stator.core.wire.Message.ReplicaDropped;
 import dev.stator.core.wire.Message.ReplicaHosted;
+import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.core.wire.MetadataMessage.ReplicasHeld;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
@@ -36,7 +36,6 @@ import dev.stator.core.wire.SplitMessage;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,9 +1,9 @@
 package dev.stator.core.wire;
 
-import dev.stator.core.wire.ArchiveMessage.OrderSpool;
-import dev.stator.core.wire.ArchiveMessage.SpoolReported;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.Message.OrderSpool;
+import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.table.TableId;
@@ -16,7 +16,7 @@ final class ArchiveCodec {
 
     private ArchiveCodec() {}
 
-    static void write(BinaryWriter writer, ArchiveMessage message) {
+    static void write(BinaryWriter writer, Message.AboutSpool message) {
         switch (message) {
             case OrderSpool(long term, long callId, var orders) -> {
                 writer.writeByte(ORDER_SPOOL);
@@ -32,7 +32,7 @@ final class ArchiveCodec {
         }
     }
 
-    static ArchiveMessage read(BinaryReader reader) {
+    static Message.AboutSpool read(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
             case ORDER_SPOOL ->

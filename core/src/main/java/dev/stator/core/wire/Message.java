@@ -22,11 +22,11 @@ public sealed interface Message
                 Message.DropReplica,
                 Message.ReplicaDropped,
                 Message.Scrub,
+                Message.AboutSpool,
                 SnapshotMessage,
                 IndexMessage,
                 MembershipMessage,
                 SplitMessage,
-                ArchiveMessage,
                 MetadataMessage,
                 AdminMessage {
 
@@ -87,7 +87,7 @@ public sealed interface Message
                     MetadataMessage.ProgressTold _,
                     MetadataMessage.AskUsage _,
                     MetadataMessage.UsageTold _,
-                    ArchiveMessage _,
+                    AboutSpool _,
                     AdminMessage.AdminCall _ ->
                     role == Address.Role.ADMIN;
         };
@@ -125,6 +125,19 @@ public sealed interface Message
 
     /** Between a leader and the members whose copies it compares. */
     record Scrub(ScrubMessage message) implements Message {}
+
+    /** Between the leading auto-admin and the auto-admins of the storage nodes. */
+    sealed interface AboutSpool extends Message {}
+
+    /**
+     * Gives a node's spool its orders, and asks for its report.
+     *
+     * @param callId rises within a term, so that a node can ignore orders that come late
+     */
+    record OrderSpool(long term, long callId, ArchiveOrders orders) implements AboutSpool {}
+
+    /** Answers {@link OrderSpool}. */
+    record SpoolReported(long callId, ArchiveReport report) implements AboutSpool {}
 
     /** Between two storage nodes. */
     record BetweenNodes(NodeMessage message) implements Message {}

@@ -161,7 +161,7 @@ public final class MessageCodec {
                 writer.writeByte(SCRUB);
                 ScrubCodec.write(writer, scrub);
             }
-            case ArchiveMessage archive -> {
+            case Message.AboutSpool archive -> {
                 writer.writeByte(ARCHIVE);
                 ArchiveCodec.write(writer, archive);
             }

@@ -65,8 +65,7 @@ final class MessageLevels {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     SPLITS;
-            case ArchiveMessage.OrderSpool _, ArchiveMessage.SpoolReported _ ->
-                    FeatureLevel.ARCHIVE;
+            case Message.OrderSpool _, Message.SpoolReported _ -> FeatureLevel.ARCHIVE;
             case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };

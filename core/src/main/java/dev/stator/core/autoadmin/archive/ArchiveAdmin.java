@@ -7,12 +7,11 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveListing;
-import dev.stator.core.wire.ArchiveMessage.SpoolReported;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

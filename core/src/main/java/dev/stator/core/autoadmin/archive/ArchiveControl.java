@@ -1,7 +1,5 @@
 package dev.stator.core.autoadmin.archive;
 
-import dev.stator.core.wire.ArchiveReport;
-import java.util.stream.Stream;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.records.EpochRecord;
@@ -9,11 +7,12 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveListing;
-import dev.stator.core.wire.ArchiveMessage.SpoolReported;
 import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,9 +2,9 @@ package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.ArchivePort;
-import dev.stator.core.wire.ArchiveMessage.OrderSpool;
-import dev.stator.core.wire.ArchiveMessage.SpoolReported;
 import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.Message.OrderSpool;
+import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;

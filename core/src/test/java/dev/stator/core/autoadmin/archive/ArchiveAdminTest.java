@@ -7,28 +7,28 @@ import static dev.stator.core.metadata.SampleTables.NODE_C;
 import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.metadata.SampleTables;
-import dev.stator.core.wire.MetadataMessage.PushRoutes;
-import dev.stator.core.wire.MetadataMessage.GroupRoute;
-import dev.stator.model.table.Restore;
-import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveListing;
-import dev.stator.core.wire.ArchiveMessage;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Finding;
 import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Message;
+import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -92,7 +92,7 @@ class ArchiveAdminTest {
 
     private long ordersSent() {
         return world.transmitted.stream()
-                .filter(sent -> sent.message() instanceof ArchiveMessage.OrderSpool)
+                .filter(sent -> sent.message() instanceof Message.OrderSpool)
                 .count();
     }
 
@@ -152,7 +152,9 @@ class ArchiveAdminTest {
         port(NODE_C).uploads = upTo(5);
         store.folded = List.of(new Folded(NODE_C, upTo(5)));
         world.isLost =
-                sent -> sent.message() instanceof ArchiveMessage && sent.to().node().equals(NODE_C);
+                sent ->
+                        sent.message() instanceof Message.AboutSpool
+                                && sent.to().node().equals(NODE_C);
         world.lead(NODE_B);
         world.run(2_000);
         assertThat(port(NODE_A).assignment).isNull();
@@ -207,7 +209,7 @@ class ArchiveAdminTest {
         world.isLost =
                 sent -> {
                     if (sent.from().node().equals(NODE_C)
-                            && sent.message() instanceof ArchiveMessage.SpoolReported) {
+                            && sent.message() instanceof Message.SpoolReported) {
                         port(NODE_C).uploads = upTo(5);
                         store.folded = List.of(new Folded(NODE_C, upTo(5)));
                     }
@@ -306,7 +308,7 @@ class ArchiveAdminTest {
                 new Envelope(
                         Address.admin(NODE_A),
                         Address.admin(NODE_C),
-                        new ArchiveMessage.OrderSpool(1, Long.MAX_VALUE, ArchiveOrders.NONE)));
+                        new Message.OrderSpool(1, Long.MAX_VALUE, ArchiveOrders.NONE)));
         world.run(5);
 
         assertThat(port(NODE_C).orders.spoolsAll()).isTrue();
