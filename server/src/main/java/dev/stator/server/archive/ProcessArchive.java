@@ -128,7 +128,7 @@ public final class ProcessArchive {
         return new ArchiveAccess(
                 cluster,
                 location,
-                store,
+                new KeyCheckedObjectStore(store, seal, cluster.toString()),
                 seal,
                 settings.location().isPresent(),
                 Long.getLong(

@@ -1,0 +1,61 @@
+package dev.stator.server.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.objects.ArchiveKey;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.MemoryObjectStore;
+import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.objects.WrongKeyException;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class KeyCheckedObjectStoreTest {
+    private final ObjectStore store = new MemoryObjectStore();
+
+    private static BlockSeal seal(int... keys) {
+        return new BlockSeal(
+                Arrays.stream(keys)
+                        .mapToObj(key ->
+                                new ArchiveKey(
+                                        Arrays.copyOf(new byte[] {(byte) key}, ArchiveKey.BYTES)))
+                        .toList());
+    }
+
+    private void publish(long epoch, BlockSeal seal) throws IOException {
+        Manifest.Head head = new Manifest.Head(1, 1, 0, 0);
+        new Manifests(new Epoch(store, seal, "c", epoch))
+                .publish(new Manifest(head, List.of(), List.of(), List.of(), List.of()));
+    }
+
+    private boolean upload(String cluster, BlockSeal seal) throws IOException {
+        return new KeyCheckedObjectStore(store, seal, cluster)
+                .create(cluster + "/logs/1", new byte[1]);
+    }
+
+    @Test
+    void aNodeUploadsOnlyWithTheKeysOfItsClustersManifests() throws IOException {
+        publish(1, BlockSeal.PLAIN);
+        publish(2, seal(1));
+
+        for (BlockSeal wrong : List.of(BlockSeal.PLAIN, seal(2))) {
+            assertThatThrownBy(() -> upload("c", wrong)).isInstanceOf(WrongKeyException.class);
+        }
+        assertThat(store.list("c/logs/", "", 1)).isEmpty();
+
+        assertThat(upload("c", seal(2, 1))).isTrue();
+        assertThat(upload("other", seal(2))).isTrue();
+    }
+
+    @Test
+    void aDamagedManifestHoldsNoUploadUp() throws IOException {
+        store.create(new Manifests(new Epoch(store, seal(1), "c", 1)).nameOf(1), new byte[20]);
+        assertThat(upload("c", seal(1))).isTrue();
+    }
+}
