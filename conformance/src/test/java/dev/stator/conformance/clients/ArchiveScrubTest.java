@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -52,12 +51,12 @@ class ArchiveScrubTest extends ScrubbedCluster {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> scrubNow(stator, 0));
     }
 
-    private Path largestLayerObject() throws IOException {
+    /** Returns them all, because some are replaced already, and only wait for their deletion. */
+    private List<Path> layerObjects() throws IOException {
         try (Stream<Path> files = Files.walk(archive)) {
             return files.filter(Files::isRegularFile)
                     .filter(file -> archive.relativize(file).toString().contains("layers"))
-                    .max(Comparator.comparingLong(file -> file.toFile().length()))
-                    .orElseThrow();
+                    .toList();
         }
     }
 
@@ -82,11 +81,15 @@ class ArchiveScrubTest extends ScrubbedCluster {
             awaitEqual(stator);
             assertThat(admin(stator, "archive").text()).contains("contradicted in group");
 
-            flipBit(largestLayerObject());
+            for (Path object : layerObjects()) {
+                flipBit(object);
+            }
             assertThat(scrubNow(stator, 1)).contains("object altered", " in the archive; ");
             awaitEqual(stator);
 
-            Files.delete(largestLayerObject());
+            for (Path object : layerObjects()) {
+                Files.deleteIfExists(object);
+            }
             assertThat(scrubNow(stator, 1)).contains("object missing", " in the archive; ");
         }
     }

@@ -230,6 +230,7 @@ class ShardRunnerTest {
                         view.scan(scan, () -> damaged.complete("sound"), damaged::complete));
         node.storeLoop.start();
         assertThat(damaged.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).contains(BadSector.ERROR);
+        runner.closeViews();
     }
 
     /** Otherwise half of a snapshot would be taken for all of it after a crash. */
