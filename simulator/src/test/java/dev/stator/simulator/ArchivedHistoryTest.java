@@ -46,7 +46,7 @@ class ArchivedHistoryTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "SETTLE_ABOVE_PREPARED, 11, restores",
+        "SETTLE_ABOVE_PREPARED, 11, archive",
         "BASE_SKIPS_ITEM, 1, archive",
         "LOAD_SKIPS_ITEM, 1, restores"
     })
