@@ -126,6 +126,11 @@ class ConfigurationPageTest {
     /** A value for each key of {@code stator start}. */
     private static final Map<String, String> VALUES =
             Map.ofEntries(
+                    Map.entry("archive", "s3://bucket/prefix"),
+                    Map.entry("archiveEndpoint", "http://127.0.0.1:9000"),
+                    Map.entry("archiveKeyFile", "archive.key"),
+                    Map.entry("archiveSize", "64"),
+                    Map.entry("archiveSpool", "64"),
                     Map.entry("host", "127.0.0.1"),
                     Map.entry("port", "0"),
                     Map.entry("dataDir", "data"),
