@@ -31,12 +31,13 @@ class ArchivedHistoryTest {
 
     /** An even seed has the scrub too, with the archive as its witness. */
     @ParameterizedTest
-    @ValueSource(longs = {2_000_014, 2_000_017})
+    @ValueSource(longs = {2_000_039, 2_000_042})
     void partitionsAreRebuiltAndTablesRestored(long seed) {
-        Verdict verdict = new SimulationRun(seed, SHORT, new Trace(0, _ -> {})).run();
+        RunOptions options = SHORT.withFaultSeconds(10);
+        Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
 
         assertThat(verdict.violations())
-                .as("./stator-simulator --seed %d --seconds 6 --clients 2", seed)
+                .as("./stator-simulator --seed %d --seconds 10 --clients 2", seed)
                 .isEmpty();
         assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
     }
