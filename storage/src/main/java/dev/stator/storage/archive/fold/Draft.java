@@ -147,23 +147,25 @@ final class Draft {
             for (Contradiction contradiction : assignment.contradictions()) {
                 DraftChain chain = table.find(contradiction.group());
                 if (chain != null) {
-                    contradict(chain, contradiction.lsn());
+                    contradict(table, chain, contradiction.lsn());
                 }
             }
         }
     }
 
-    /** Nobody knows since when the copy is wrong, so the chain's whole span goes. */
-    private void contradict(DraftChain chain, long lsn) {
+    /** The replicas may all be wrong, so the span's moments stay restorable. */
+    private void contradict(DraftTable table, DraftChain chain, long lsn) {
         Span span = chain.span();
         if (span != null && span.floor() < Rank.ofBase(lsn)) {
+            table.end(span);
             chain.breakAbove(lsn);
             isChanged = true;
             found(
                     Kind.CONTRADICTED,
                     chain,
                     lsn,
-                    "the archive's copy differs from the replicas at LSN " + lsn);
+                    "the archive's copy differs from the replicas at LSN %d, so earlier moments are restorable but in doubt"
+                            .formatted(lsn));
         }
     }
 

@@ -130,7 +130,8 @@ final class DraftTable {
         handOver(chain);
     }
 
-    private void end(@Nullable Span span) {
+    /** Keeps the moments of a span that its chain is about to give up. */
+    void end(@Nullable Span span) {
         if (span != null && !span.isEmpty()) {
             ended.add(span);
         }

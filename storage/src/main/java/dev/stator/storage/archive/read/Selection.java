@@ -60,11 +60,12 @@ record Selection(
                 KeySlices.within(KeySlices.of(table.spans(), Span::range), range);
         for (var slice : slices.entrySet()) {
             List<Span> spans = slice.getValue();
+            // A base must not hide the contradicted span before it, which may be the right one.
             OptionalLong floor =
                     spans.stream()
                             .filter(span -> span.contains(micros))
                             .mapToLong(Span::floor)
-                            .max();
+                            .min();
             if (floor.isPresent()) {
                 floors.put(slice.getKey(), floor.getAsLong());
             } else if (!grows || isPassed(spans, micros)) {

@@ -197,7 +197,7 @@ class ArchivistTest {
     void aContradictionIsActedOnOnce() throws IOException {
         uploadAndFold(1, "wrong");
         archive.contradictions.add(new Contradiction(log.group, log.lsn));
-        assertThat(archive.drain().windows()).isEmpty();
+        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
         assertThat(findings(true)).containsExactly(Kind.CONTRADICTED);
 
         log.lsn--;
@@ -207,6 +207,28 @@ class ArchivistTest {
 
         assertThat(archive.drain().wantedBases()).isEmpty();
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
+    }
+
+    @Test
+    void contradictedMomentsOutlastTheBaseAndMerges() throws IOException {
+        long pinned = uploadAndFold(1, "a");
+        long last = uploadAndFold(1, "right");
+        archive.pins.add(new Pin(log.table, pinned));
+        archive.contradictions.add(new Contradiction(log.group, log.lsn));
+        assertThat(archive.drain().findings().getFirst().detail()).contains("in doubt");
+
+        // The replicas' wrong row has the timestamp of the right one.
+        Version wrong = new Version(OneGroup.key(1), last, OneGroup.item("wrong"));
+        archive.nowMicros += SECOND;
+        archive.upload(
+                0,
+                log.base(new ArchiveRecord.Entry(log.group, log.table, log.lsn, List.of(wrong))));
+        archive.drain();
+        assertThat(archive.drainAfter(DAY).manifest().layers()).isEqualTo(1);
+
+        assertThat(log.textsAt(pinned)).containsExactly("a");
+        assertThat(log.textsAt(last)).containsExactly("right");
+        assertThat(log.textsAt(last + 1)).containsExactly("wrong");
     }
 
     @Test
