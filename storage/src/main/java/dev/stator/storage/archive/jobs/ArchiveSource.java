@@ -38,8 +38,6 @@ public final class ArchiveSource implements ItemSource {
     public Cursor open(TableMoment moment, KeyRange range) throws IOException {
 
         ArchiveReader reader = new ArchiveReader(epochs.apply(moment.epoch()), memoryBytes);
-        // A damaged manifest fails no job, because the archivist publishes another.
-        reader.refresh();
         ArchivedItems items = read(() -> reader.at(moment.table(), range, moment.atMicros()));
         return () -> {
             ArchivedItem next = ArchiveSource.<@Nullable ArchivedItem>read(items::next);

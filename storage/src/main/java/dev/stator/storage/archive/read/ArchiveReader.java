@@ -18,7 +18,8 @@ import java.util.Optional;
  * read, ask for the range above its last key.
  *
  * <p>Besides the exceptions that {@link ArchivedItems#next} names, an {@link IOException} means
- * that the store did not answer or that the key is wrong; the call can then be repeated.
+ * that the store did not answer, that the key is wrong, or that the latest manifest is damaged; the
+ * call can then be repeated.
  */
 public final class ArchiveReader {
     private final Epoch epoch;

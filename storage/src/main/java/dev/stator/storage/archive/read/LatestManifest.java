@@ -3,6 +3,7 @@ package dev.stator.storage.archive.read;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.objects.DamagedObjectException;
 import java.io.IOException;
 
 /** The latest manifest that a reader has seen. */
@@ -18,7 +19,12 @@ final class LatestManifest {
         return manifest;
     }
 
+    /** Damage is a passing failure here, because the archivist publishes another manifest. */
     void refresh() throws IOException {
-        manifest = manifests.latestAbove(manifest.head().number()).orElse(manifest);
+        try {
+            manifest = manifests.latestAbove(manifest.head().number()).orElse(manifest);
+        } catch (DamagedObjectException e) {
+            throw new IOException(e.getMessage() + "; the next manifest replaces it", e);
+        }
     }
 }

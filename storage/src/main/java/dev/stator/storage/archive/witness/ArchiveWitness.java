@@ -136,11 +136,7 @@ public final class ArchiveWitness {
         ArchiveReader present = reader;
         long keptNanos = isUrgent ? URGENT_MANIFEST_NANOS : MANIFEST_NANOS;
         if (clock.getAsLong() - refreshedNanos >= keptNanos) {
-            try {
-                present.refresh();
-            } catch (MissingObjectException | DamagedObjectException e) {
-                throw new IOException("the next manifest replaces this one", e);
-            }
+            present.refresh();
             refreshedNanos = clock.getAsLong();
         }
         return present;

@@ -20,6 +20,7 @@ import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
+import dev.stator.storage.archive.read.ArchivedItems;
 import dev.stator.storage.archive.read.NotRestorableException;
 import java.io.IOException;
 import java.util.Arrays;
@@ -329,6 +330,22 @@ class ArchivistTest {
         assertThat(archive.drain().check().demandServed()).isEqualTo(5);
         assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("a");
+    }
+
+    @Test
+    void aReadOutlastsADamagedLatestManifest() throws IOException {
+        uploadAndFold(1, "a");
+        long moment = uploadAndFold(2, "b");
+        ArchivedItems items = archive.reader().at(log.table, KeyRange.ALL, moment);
+        archive.drainAfter(DAY);
+        archive.drainAfter(60 * SECOND);
+        store.flipBit(store.names(new Manifests(archive.epoch()).prefix()).getLast());
+
+        assertThatThrownBy(items::next).isExactlyInstanceOf(IOException.class);
+        assertThatThrownBy(() -> log.textsAt(moment)).isExactlyInstanceOf(IOException.class);
+
+        uploadAndFold(3, "c");
+        assertThat(TestArchive.all(items)).hasSize(2);
     }
 
     @Test
