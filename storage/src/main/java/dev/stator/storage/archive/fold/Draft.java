@@ -94,8 +94,9 @@ final class Draft {
             tables.values().forEach(table -> table.postponeEnd(nowMicros));
         }
         finishedMicros = nowMicros;
-        tables.values().removeIf(table -> table.hasExpired(nowMicros, options.slackMicros()));
-        tables.values().forEach(table -> table.age(nowMicros, options.slackMicros()));
+        long agreedMicros = agreedMicros();
+        tables.values().removeIf(table -> table.hasExpired(agreedMicros, options.slackMicros()));
+        tables.values().forEach(table -> table.age(agreedMicros, options.slackMicros()));
         findings.closeIf(this::isOver);
         isChanged = false;
         number++;
@@ -105,6 +106,22 @@ final class Draft {
                 layers,
                 histories(),
                 findings.all());
+    }
+
+    /**
+     * Returns a time that this clock and most groups have reached. Retention goes by it, since this
+     * node may be ahead and lead all groups of a table.
+     */
+    private long agreedMicros() {
+        long[] settled =
+                tables.values().stream()
+                        .filter(table -> !table.hasEnded())
+                        .flatMapToLong(DraftTable::settledTimes)
+                        .sorted()
+                        .toArray();
+        return settled.length == 0
+                ? nowMicros
+                : Math.min(nowMicros, settled[(settled.length - 1) / 2]);
     }
 
     // ---- Tables

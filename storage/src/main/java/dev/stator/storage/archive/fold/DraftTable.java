@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link TableHistory} as the archivist changes it. */
@@ -242,13 +243,17 @@ final class DraftTable {
                 && (isGivenUp() || nowMicros - endedMicros > periodMicros + slackMicros);
     }
 
-    /** The horizon follows the settled times too, so that one wrong clock cannot end a window. */
+    /** Returns the latest settled time of each group that has one. */
+    LongStream settledTimes() {
+        return chains.values().stream()
+                .mapToLong(chain -> chain.settledMicros(Long.MAX_VALUE))
+                .filter(micros -> micros > 0);
+    }
+
+    /** The horizon follows the slowest group, so that a clock that is ahead does not move it. */
     void age(long nowMicros, long slackMicros) {
-        long settled = 0;
-        for (DraftChain chain : chains.values()) {
-            settled = Math.max(settled, chain.settledMicros(Long.MAX_VALUE));
-            chain.dropUselessBases();
-        }
+        chains.values().forEach(DraftChain::dropUselessBases);
+        long settled = settledTimes().min().orElse(0);
         forgetBefore(Math.min(nowMicros, settled) - periodMicros - slackMicros);
     }
 

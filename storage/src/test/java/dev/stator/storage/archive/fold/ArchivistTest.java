@@ -405,6 +405,22 @@ class ArchivistTest {
     }
 
     @Test
+    void oneNodeThatIsAheadMovesNoHorizon() throws IOException {
+        OneGroup ledByAnother = new OneGroup(archive, 2);
+        ledByAnother.fill(0, 1, 10);
+        long first = uploadAndFold(1, "a");
+        long second = uploadAndFold(1, "b");
+        archive.nowMicros += 100 * DAY;
+        archive.upload(0, log.mark());
+        archive.drain();
+        archive.nowMicros = second;
+        uploadAndFold(1, "c");
+
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(archive.archivist.status().findings()).isEmpty();
+    }
+
+    @Test
     void marksOfClocksThatWereAheadAreTakenBack() throws IOException {
         long first = uploadAndFold(1, "a");
         archive.nowMicros += DAY / 2;
