@@ -33,6 +33,8 @@ public final class Archivist {
     private Claim claim = new Claim(0, 0, List.of(), false);
     private Attempts opening = new Attempts();
     private @Nullable OpenEpoch open;
+    private Epoch epoch;
+    private long stepMicros;
 
     /** Why the epoch is foreign; empty if it is not. */
     private String refusal = "";
@@ -45,6 +47,12 @@ public final class Archivist {
         this.seal = seal;
         this.cluster = cluster;
         this.options = options;
+        epoch = new Epoch(store, seal, cluster, claim.epoch());
+    }
+
+    private Epoch watched(long number) {
+        Epoch plain = new Epoch(store, seal, cluster, number);
+        return new Epoch(new UnreadableObjects(plain, () -> stepMicros), seal, cluster, number);
     }
 
     /**
@@ -55,8 +63,10 @@ public final class Archivist {
      *     second
      */
     public boolean step(ArchiveAssignment assignment, long nowMicros) {
+        stepMicros = nowMicros;
         Claim latest = assignment.claim();
         if (latest.epoch() != claim.epoch() || latest.token() != claim.token()) {
+            epoch = watched(latest.epoch());
             opening = new Attempts();
             open = null;
             refusal = "";
@@ -88,7 +98,6 @@ public final class Archivist {
      * objects and holes.
      */
     private boolean open(long nowMicros) throws IOException {
-        Epoch epoch = new Epoch(store, seal, cluster, claim.epoch());
         Manifests manifests = new Manifests(epoch);
         List<Long> numbers = manifests.numbersAbove(0);
         List<String> damage = new ArrayList<>();

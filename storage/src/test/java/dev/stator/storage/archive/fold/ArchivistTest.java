@@ -321,6 +321,51 @@ class ArchivistTest {
         assertThat(status.check().checkedMillis()).isGreaterThan((second + DAY / 4) / 1000);
     }
 
+    private ArchiveStatus drainFor(int minutes) {
+        for (int i = 0; i < 2 * minutes; i++) {
+            archive.drainAfter(30 * SECOND);
+        }
+        return archive.archivist.status();
+    }
+
+    @Test
+    void aPartThatStaysUnreadableCountsAsAltered() {
+        uploadAndFold(1, "a");
+        uploadAndFold(2, "b");
+        store.isUnreadable = store.names(archive.epoch().layersPrefix()).getLast()::equals;
+        archive.drainAfter(DAY);
+        assertThat(drainFor(4).findings()).isEmpty();
+
+        ArchiveStatus status = drainFor(2);
+
+        assertThat(findings(true)).containsExactly(Kind.OBJECT_ALTERED);
+        assertThat(status.wantedBases()).containsExactly(log.group);
+        assertThat(status.lastError()).isEmpty();
+    }
+
+    @Test
+    void aLogObjectThatStaysUnreadableIsSkipped() {
+        uploadAndFold(1, "a");
+        store.isUnreadable = archive.upload(0, log.put(1, "b"))::equals;
+        uploadAndFold(2, "c");
+
+        assertThat(drainFor(8).wantedBases()).containsExactly(log.group);
+        assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
+    }
+
+    @Test
+    void aStoreThatRefusesAllReadsHasNoDamage() throws IOException {
+        uploadAndFold(1, "a");
+        store.isUnreadable = _ -> true;
+        long moment = uploadAndFold(2, "b");
+        archive.checkDemand = 1;
+        drainFor(20);
+        store.isUnreadable = _ -> false;
+
+        assertThat(drainFor(1).findings()).isEmpty();
+        assertThat(log.textsAt(moment)).containsExactly("a", "b");
+    }
+
     @Test
     void aDemandedCheckReadsTheManifestToo() throws IOException {
         uploadAndFold(1, "a");

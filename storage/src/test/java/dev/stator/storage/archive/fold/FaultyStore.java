@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /** An object store in memory whose requests fail at random, before or after they take effect. */
 final class FaultyStore implements ObjectStore {
     final MemoryObjectStore objects = new MemoryObjectStore();
     private final Random random;
     double failureRate;
+    Predicate<String> isUnreadable = _ -> false;
     long requests;
     long createdBytes;
 
@@ -30,6 +32,13 @@ final class FaultyStore implements ObjectStore {
         mayFail();
     }
 
+    private void requestRead(String name) throws IOException {
+        request();
+        if (isUnreadable.test(name)) {
+            throw new IOException("Input/output error");
+        }
+    }
+
     @Override
     public boolean create(String name, byte[] bytes) throws IOException {
         request();
@@ -41,13 +50,13 @@ final class FaultyStore implements ObjectStore {
 
     @Override
     public byte[] read(String name) throws IOException {
-        request();
+        requestRead(name);
         return objects.read(name);
     }
 
     @Override
     public byte[] read(String name, long offset, int length) throws IOException {
-        request();
+        requestRead(name);
         return objects.read(name, offset, length);
     }
 
