@@ -6,13 +6,6 @@ import dev.stator.conformance.clients.Installed;
 import dev.stator.server.archive.S3ObjectStore;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.storage.archive.objects.ObjectStore;
-
-import org.jspecify.annotations.Nullable;
-
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +16,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** A MinIO server with one bucket, on a loopback address. */
 final class Minio implements AutoCloseable {

@@ -1,7 +1,6 @@
 package dev.stator.core.jobs;
 
 import dev.stator.model.key.PlacementKey;
-
 import java.util.Optional;
 
 /**

@@ -2,7 +2,6 @@ package dev.stator.core.jobs;
 
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

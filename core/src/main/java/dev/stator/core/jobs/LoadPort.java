@@ -3,7 +3,6 @@ package dev.stator.core.jobs;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
-
 import java.util.List;
 import java.util.function.Consumer;
 

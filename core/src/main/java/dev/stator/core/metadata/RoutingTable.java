@@ -12,7 +12,6 @@ import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

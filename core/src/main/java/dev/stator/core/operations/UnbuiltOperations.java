@@ -12,7 +12,6 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableDescriptor;
-
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -6,10 +6,8 @@ import dev.stator.core.wire.PartitionResponse.Served;
 import dev.stator.core.wire.PartitionResponse.Untimely;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timestamps of a partition's items, as its leader gives and checks them. That of an item only

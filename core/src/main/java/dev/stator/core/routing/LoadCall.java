@@ -10,7 +10,6 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableId;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

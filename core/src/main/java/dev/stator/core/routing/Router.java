@@ -25,7 +25,6 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

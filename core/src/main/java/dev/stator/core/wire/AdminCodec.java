@@ -1,6 +1,5 @@
 package dev.stator.core.wire;
 
-import dev.stator.model.table.TableDescriptor;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -11,7 +10,7 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.TableClass;
-
+import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.Optional;
 

@@ -13,7 +13,6 @@ import dev.stator.model.table.ThroughputLimits;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;

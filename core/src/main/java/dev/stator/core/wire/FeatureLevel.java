@@ -7,7 +7,6 @@ import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
-
 import java.util.List;
 
 /**

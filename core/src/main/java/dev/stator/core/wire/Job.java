@@ -3,7 +3,6 @@ package dev.stator.core.wire;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
-
 import java.util.List;
 import java.util.Optional;
 

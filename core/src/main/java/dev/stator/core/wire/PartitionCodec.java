@@ -6,7 +6,6 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
-
 import java.util.Optional;
 
 /** What is asked of partitions, and their answers. */

@@ -15,7 +15,6 @@ import dev.stator.model.expression.UpdateExpression;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.KeyAttribute;
-
 import java.util.List;
 import java.util.Optional;
 

@@ -49,7 +49,6 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

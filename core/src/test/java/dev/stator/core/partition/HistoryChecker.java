@@ -25,7 +25,6 @@ import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.LogEntry;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

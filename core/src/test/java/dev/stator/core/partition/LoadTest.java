@@ -5,7 +5,6 @@ import static dev.stator.core.partition.Requests.get;
 import static dev.stator.core.partition.Requests.item;
 import static dev.stator.core.partition.Requests.key;
 import static dev.stator.core.partition.Requests.put;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.wire.PartitionRequest.Change;
@@ -14,10 +13,8 @@ import dev.stator.core.wire.PartitionResponse.ConditionFailed;
 import dev.stator.core.wire.PartitionResponse.Got;
 import dev.stator.core.wire.PartitionResponse.Written;
 import dev.stator.model.Item;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /**
  * Tests the write of a restore's loader, and that it changes nothing when it arrives after the

@@ -7,10 +7,8 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** A message that goes to a node below its level ends the connection, and all that is on it. */
 class FeatureLevelTest {

@@ -1,10 +1,9 @@
 package dev.stator.model.table;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What can be set for a table and changed later.

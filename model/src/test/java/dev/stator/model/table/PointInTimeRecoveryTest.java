@@ -1,8 +1,9 @@
 package dev.stator.model.table;
 
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 
 class PointInTimeRecoveryTest {
     private static final long DAY = TimeUnit.DAYS.toMillis(1);

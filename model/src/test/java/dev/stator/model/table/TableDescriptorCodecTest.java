@@ -10,9 +10,6 @@ import dev.stator.model.RandomCases;
 import dev.stator.model.RandomValues;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 
 class TableDescriptorCodecTest {
     @Test

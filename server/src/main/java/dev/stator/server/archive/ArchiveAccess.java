@@ -2,7 +2,6 @@ package dev.stator.server.archive;
 
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.ObjectStore;
-
 import java.util.OptionalLong;
 import java.util.UUID;
 

@@ -4,13 +4,11 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.storage.archive.fold.Archivist;
 import dev.stator.storage.archive.fold.ArchivistOptions;
-
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the archivist on a thread of its own while this node's auto-admin has an assignment for it.

@@ -1,7 +1,6 @@
 package dev.stator.server.archive;
 
 import dev.stator.storage.archive.objects.ObjectStore;
-
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -5,7 +5,6 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
-
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -13,7 +13,6 @@ import dev.stator.storage.archive.objects.CountingObjectStore;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,15 +1,13 @@
 package dev.stator.server.archive;
 
 import dev.stator.server.launch.StartFailures;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the blocking steps of one part of the archive on a thread of its own. The thread is never

@@ -9,17 +9,15 @@ import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeFlags;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
-
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.TypeConversionException;
-
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code stator node}: one node of a cluster of processes. */
 final class NodeCommand implements Callable<Integer> {

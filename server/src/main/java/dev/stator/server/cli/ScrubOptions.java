@@ -2,12 +2,10 @@ package dev.stator.server.cli;
 
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.server.config.ScrubSettings;
-
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-
 import java.time.Duration;
 import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** The flags of the scrub, for one command. */
 final class ScrubOptions {

@@ -6,13 +6,11 @@ import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
-
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code stator start}: the embedded cluster. */
 final class StartCommand implements Callable<Integer> {

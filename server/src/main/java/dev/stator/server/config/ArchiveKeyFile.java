@@ -1,7 +1,6 @@
 package dev.stator.server.config;
 
 import dev.stator.storage.archive.objects.ArchiveKey;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;

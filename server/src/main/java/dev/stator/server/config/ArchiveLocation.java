@@ -1,7 +1,6 @@
 package dev.stator.server.config;
 
 import dev.stator.storage.archive.objects.ObjectNames;
-
 import java.nio.file.Path;
 import java.util.function.Function;
 import java.util.regex.Matcher;

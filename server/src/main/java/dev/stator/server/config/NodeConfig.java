@@ -1,7 +1,6 @@
 package dev.stator.server.config;
 
 import dev.stator.core.node.port.ScrubLimits;
-
 import java.util.List;
 import java.util.Optional;
 

@@ -34,10 +34,8 @@ import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.SharedClock;
 import dev.stator.server.seed.SeedException;
 import dev.stator.storage.store.RocksPartitionStore;
-
 import io.netty.channel.DefaultEventLoop;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

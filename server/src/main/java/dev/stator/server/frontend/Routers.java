@@ -25,14 +25,8 @@ import dev.stator.server.runtime.RouterRunner;
 import dev.stator.server.seed.Seed;
 import dev.stator.server.seed.SeedException;
 import dev.stator.server.transport.Transport;
-
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +39,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The request routers of this process: one for each event loop of HTTP. */
 public final class Routers implements ApiHandler, LocalTransport.RouterSide {

@@ -7,7 +7,6 @@ import dev.stator.core.operations.api.KeySchemaElement;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.server.json.RequestReader.Position;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

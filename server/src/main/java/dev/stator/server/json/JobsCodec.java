@@ -5,10 +5,8 @@ import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.api.ListJobsRequest;
 import dev.stator.core.wire.Job;
 import dev.stator.model.error.ApiException;
-
-import tools.jackson.core.JsonGenerator;
-
 import java.time.Instant;
+import tools.jackson.core.JsonGenerator;
 
 /** ListJobs and CancelJob of operators. */
 final class JobsCodec {

@@ -15,7 +15,6 @@ import dev.stator.model.table.ProjectionType;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.StreamViewType;
 import dev.stator.model.table.TableClass;
-
 import java.util.List;
 
 /**

@@ -45,15 +45,13 @@ import dev.stator.core.operations.api.UntagResourceResponse;
 import dev.stator.core.operations.api.UpdateItemResponse;
 import dev.stator.core.operations.api.UpdateTableResponse;
 import dev.stator.core.operations.api.UpdateTimeToLiveResponse;
-
-import tools.jackson.core.JsonGenerator;
-
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The map from the catalogue of operations to what reads their requests and writes their responses.

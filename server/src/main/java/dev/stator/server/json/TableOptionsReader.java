@@ -6,12 +6,10 @@ import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.Tag;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.json.RequestReader.Position;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the settings that CreateTable and UpdateTable share, and tags. */
 final class TableOptionsReader {

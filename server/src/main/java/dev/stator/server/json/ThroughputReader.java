@@ -5,11 +5,9 @@ import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.WarmThroughput;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.server.json.RequestReader.Position;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the three kinds of throughput of a table or of a global secondary index. */
 final class ThroughputReader {

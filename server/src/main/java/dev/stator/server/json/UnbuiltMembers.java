@@ -1,11 +1,9 @@
 package dev.stator.server.json;
 
 import dev.stator.model.error.ApiException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the service model demands of the members of requests whose feature is not built: they are

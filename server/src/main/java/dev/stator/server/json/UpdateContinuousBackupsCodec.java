@@ -4,10 +4,8 @@ import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.server.json.RequestReader.Position;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** UpdateContinuousBackups. It is answered as DescribeContinuousBackups is. */
 final class UpdateContinuousBackupsCodec {

@@ -1,13 +1,10 @@
 package dev.stator.server.memory;
 
 import com.sun.management.OperatingSystemMXBean;
-
 import dev.stator.replication.Limits;
-
-import org.jspecify.annotations.Nullable;
-
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory of a process, and what each of its parts may take.

@@ -7,13 +7,11 @@ import dev.stator.core.wire.ArchiveReport.Spool;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.storage.archive.objects.CountingObjectStore;
-
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

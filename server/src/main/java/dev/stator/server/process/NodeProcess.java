@@ -53,12 +53,7 @@ import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.transport.Transport;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
-
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -72,6 +67,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs this process as one node of a cluster, as {@code stator node} does. */
 final class NodeProcess implements RunningServer {

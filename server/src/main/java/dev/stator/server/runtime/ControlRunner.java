@@ -16,15 +16,13 @@ import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs what a node does besides storing: MemDS and auto-admin, on one loop. */
 public final class ControlRunner implements EventLoop.Owner {

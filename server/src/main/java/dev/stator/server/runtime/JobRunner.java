@@ -6,7 +6,6 @@ import dev.stator.server.archive.StepThread;
 import dev.stator.storage.archive.jobs.ArchiveSource;
 import dev.stator.storage.archive.jobs.ArchiveWorker;
 import dev.stator.storage.archive.layer.Epoch;
-
 import java.util.function.Consumer;
 
 /**

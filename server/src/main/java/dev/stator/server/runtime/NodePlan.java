@@ -7,7 +7,6 @@ import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.memory.MemoryBudget;
-
 import java.util.List;
 import java.util.Optional;
 

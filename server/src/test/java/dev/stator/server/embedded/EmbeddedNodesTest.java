@@ -14,10 +14,8 @@ import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;
-
-import org.junit.jupiter.api.Test;
-
 import java.io.IOException;
+import org.junit.jupiter.api.Test;
 
 class EmbeddedNodesTest {
     /** The nodes record the level before they write anything. */

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.IncomingFile;
+import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SnapshotView;

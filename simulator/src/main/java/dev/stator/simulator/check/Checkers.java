@@ -1,6 +1,5 @@
 package dev.stator.simulator.check;
 
-import dev.stator.model.table.TableId;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
@@ -11,6 +10,7 @@ import dev.stator.model.history.ItemCall;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.LinearizabilityChecker;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.ShardWatch;

@@ -1,13 +1,12 @@
 package dev.stator.simulator.check;
 
-import dev.stator.model.table.TableId;
-import java.util.function.Consumer;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.model.history.ItemForm;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Checks that the replicas of a group apply the same changes at each LSN, one after the other: the

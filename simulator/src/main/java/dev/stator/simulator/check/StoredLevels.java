@@ -10,7 +10,6 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
-
 import java.util.List;
 import java.util.OptionalInt;
 

@@ -1,12 +1,11 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.jobs.JobWorker;
-import dev.stator.core.autoadmin.context.ArchivePort;
-import java.util.Optional;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
+import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.StreamPeriods;
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
@@ -14,6 +13,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
+import java.util.Optional;
 
 /** A node's auto-admin. */
 final class AdminProcess {

@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;

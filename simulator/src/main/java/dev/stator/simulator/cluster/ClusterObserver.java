@@ -1,9 +1,9 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.model.table.TableId;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.List;
 

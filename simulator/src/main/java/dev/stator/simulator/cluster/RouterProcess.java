@@ -1,6 +1,5 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.model.table.TableId;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.Operations;
 import dev.stator.core.operations.api.ApiRequest;
@@ -17,6 +16,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.Latency;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.simulator.plant.WrongArchives;
 import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
+import dev.stator.simulator.plant.WrongArchives;
 import dev.stator.storage.archive.spool.Spool;
 import dev.stator.storage.archive.spool.SpoolHost;
 import dev.stator.storage.archive.spool.SpoolOptions;

@@ -1,6 +1,5 @@
 package dev.stator.simulator.workload;
 
-import java.util.stream.Gatherers;
 import dev.stator.model.history.Guard;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.Transaction;
@@ -9,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.Gatherers;
 
 /**
  * The items that transactions are about: a few at a time, whose counts always add up to nothing.

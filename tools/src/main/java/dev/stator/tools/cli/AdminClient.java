@@ -7,7 +7,6 @@ import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
 import dev.stator.tools.report.NodePage;
 import dev.stator.tools.report.ScrubTable;
-
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;

@@ -11,12 +11,6 @@ import dev.stator.tools.report.NodeTable;
 import dev.stator.tools.report.PartitionTable;
 import dev.stator.tools.report.ScrubTable;
 import dev.stator.tools.report.WantedScrub;
-
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
-
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -24,6 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** {@code stator admin}: what operators ask of a cluster, by way of any of its nodes. */
 final class AdminCommand {

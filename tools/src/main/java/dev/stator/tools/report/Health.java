@@ -2,11 +2,6 @@ package dev.stator.tools.report;
 
 import dev.stator.tools.json.Json;
 import dev.stator.tools.report.Problem.Kind;
-
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
-
 import java.io.StringWriter;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Sums up the answers of ListNodes and ListGroups. A cluster is healthy where every partition has a

@@ -1,11 +1,10 @@
 package dev.stator.tools.report;
 
-import tools.jackson.core.JsonGenerator;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.core.JsonGenerator;
 
 /** One thing that is wrong with a cluster, and the partitions that it concerns. */
 final class Problem {

@@ -2,11 +2,10 @@ package dev.stator.tools.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 /** In the texts, ' stands for ". */
 class HealthTest {

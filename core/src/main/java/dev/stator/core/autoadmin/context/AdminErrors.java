@@ -10,7 +10,6 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableStatus;
-
 import java.util.List;
 import java.util.Optional;
 

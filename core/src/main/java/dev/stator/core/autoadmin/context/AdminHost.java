@@ -8,7 +8,6 @@ import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
-
 import java.util.Optional;
 import java.util.function.Consumer;
 

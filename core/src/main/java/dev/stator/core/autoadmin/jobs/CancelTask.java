@@ -8,7 +8,6 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Job;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableId;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

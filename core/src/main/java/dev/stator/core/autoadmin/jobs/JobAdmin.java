@@ -13,7 +13,6 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.TableId;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

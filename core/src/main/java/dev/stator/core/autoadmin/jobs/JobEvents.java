@@ -1,7 +1,6 @@
 package dev.stator.core.autoadmin.jobs;
 
 import dev.stator.core.wire.Job;
-
 import java.time.Instant;
 
 /** Words the events of jobs for the journal. */

@@ -1,7 +1,5 @@
 package dev.stator.core.autoadmin.nodes;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.splits.SplitCoordinator;
@@ -11,6 +9,8 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**

@@ -6,7 +6,6 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.replication.Invariants;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

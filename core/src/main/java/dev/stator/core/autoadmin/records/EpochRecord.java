@@ -1,9 +1,9 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.model.key.PlacementKey;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
+import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
 import java.util.List;
 

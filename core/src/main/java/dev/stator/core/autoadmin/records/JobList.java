@@ -9,7 +9,6 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -23,13 +23,11 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableDescriptorCodec;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the items of the system group. This is a stored format: every earlier version must stay

@@ -10,7 +10,6 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.TableContents;
 import dev.stator.model.table.TableId;
-
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

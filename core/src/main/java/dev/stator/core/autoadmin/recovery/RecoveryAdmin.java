@@ -1,7 +1,5 @@
 package dev.stator.core.autoadmin.recovery;
 
-import java.util.function.Supplier;
-import dev.stator.model.table.TableId;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
@@ -15,10 +13,11 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
-
+import dev.stator.model.table.TableId;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Answers the requests about point-in-time recovery during one tenure. A restore begins as a table

@@ -1,7 +1,6 @@
 package dev.stator.core.autoadmin.recovery;
 
 import dev.stator.model.error.ApiError;
-
 import java.time.Instant;
 
 /** The errors of point-in-time recovery. Clients match on the wording of the messages. */

@@ -11,10 +11,8 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enables, changes or disables the point-in-time recovery of a table. It answers with the table.

@@ -3,7 +3,6 @@ package dev.stator.core.autoadmin.recovery;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.model.error.ApiError;
-
 import java.time.Instant;
 import java.util.Optional;
 

@@ -9,7 +9,6 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,6 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -14,7 +14,6 @@ import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableStatus;
-
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -8,7 +8,6 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableStatus;
-
 import java.util.Optional;
 import java.util.function.Consumer;
 

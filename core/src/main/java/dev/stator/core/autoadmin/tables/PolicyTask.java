@@ -9,7 +9,6 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminRequest.ChangePolicy;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiException;
-
 import java.util.Optional;
 import java.util.function.Consumer;
 

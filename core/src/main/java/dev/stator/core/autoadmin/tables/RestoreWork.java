@@ -1,15 +1,14 @@
 package dev.stator.core.autoadmin.tables;
 
-import dev.stator.model.table.TableDescriptor;
-import java.util.function.UnaryOperator;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.model.table.Restore;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Completes one phase of a restored table. It goes on only while the table's job is running, so a

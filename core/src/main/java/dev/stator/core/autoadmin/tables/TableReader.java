@@ -19,7 +19,6 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

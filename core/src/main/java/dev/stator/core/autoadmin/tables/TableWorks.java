@@ -6,7 +6,6 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
-
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;

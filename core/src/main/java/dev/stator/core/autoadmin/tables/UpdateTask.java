@@ -13,7 +13,6 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

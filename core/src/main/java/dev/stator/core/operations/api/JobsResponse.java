@@ -1,7 +1,6 @@
 package dev.stator.core.operations.api;
 
 import dev.stator.core.wire.Job;
-
 import java.util.List;
 
 /** Jobs of the cluster, the oldest first. */

@@ -1,10 +1,9 @@
 package dev.stator.core.operations.api;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The catalogue of what a client may ask for: the operations of the API. */
 public enum Operation {

@@ -10,7 +10,6 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
-
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -22,7 +22,6 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.table.TableDescriptor;
-
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;

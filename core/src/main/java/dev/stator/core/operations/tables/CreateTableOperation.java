@@ -25,7 +25,6 @@ import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.model.table.Throughput;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -11,10 +11,8 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Tells by which attribute items of a table expire (API reference, DescribeTimeToLive). */
 public final class DescribeTimeToLiveOperation {

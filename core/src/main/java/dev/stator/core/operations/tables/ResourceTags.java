@@ -9,7 +9,6 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
-
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package dev.stator.storage.archive.fold;
 
-import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.XxHash64;

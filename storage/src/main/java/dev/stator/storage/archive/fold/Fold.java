@@ -1,7 +1,7 @@
 package dev.stator.storage.archive.fold;
 
-import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Epoch;

@@ -1,8 +1,8 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
-import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.log.LogObjectName;

@@ -1,9 +1,9 @@
 package dev.stator.storage.archive.fold;
 
-import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveAssignment;
-import dev.stator.core.wire.ArchiveStatus.State;
+import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.State;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;

@@ -2,9 +2,9 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
-import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.manifest.Manifest;

@@ -1,8 +1,8 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
-import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;

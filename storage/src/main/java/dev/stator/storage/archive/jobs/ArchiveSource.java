@@ -10,11 +10,9 @@ import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
 import dev.stator.storage.archive.read.ArchivedItems;
 import dev.stator.storage.archive.read.NotRestorableException;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the items of jobs from the archive. It keeps nothing between two cursors. */
 public final class ArchiveSource implements ItemSource {

@@ -1,6 +1,5 @@
 package dev.stator.storage.archive.jobs;
 
-import java.util.concurrent.ArrayBlockingQueue;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
@@ -9,19 +8,18 @@ import dev.stator.core.jobs.TableMoment;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The worker of jobs. It has one cursor and one {@link Loader} at a time, so its memory does not

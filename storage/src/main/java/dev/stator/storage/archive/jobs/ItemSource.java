@@ -4,10 +4,8 @@ import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Yields the items that a job loads, in the order of their keys. One thread uses it. */
 public interface ItemSource {

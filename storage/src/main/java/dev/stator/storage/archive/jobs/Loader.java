@@ -5,9 +5,6 @@ import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.jobs.LoadPort.Outcome;
 import dev.stator.core.jobs.LoadPort.Row;
 import dev.stator.model.table.TableId;
-
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the items of a cursor into a table, in batches. It retries a batch until it is loaded, and

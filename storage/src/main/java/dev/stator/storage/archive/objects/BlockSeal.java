@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,16 +2,16 @@ package dev.stator.storage.archive.fold;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.ArchiveRecord;
-import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.State;
 import dev.stator.core.wire.ArchiveStatus.Window;
-import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;

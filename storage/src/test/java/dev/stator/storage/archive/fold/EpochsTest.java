@@ -2,14 +2,14 @@ package dev.stator.storage.archive.fold;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
-import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.core.wire.ArchiveStatus.State;
-import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.ArchiveKey;

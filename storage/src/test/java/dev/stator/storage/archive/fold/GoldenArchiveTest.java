@@ -3,15 +3,15 @@ package dev.stator.storage.archive.fold;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
-import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.DecimalNumber;

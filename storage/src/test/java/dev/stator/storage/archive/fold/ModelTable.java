@@ -1,7 +1,7 @@
 package dev.stator.storage.archive.fold;
 
-import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;

@@ -1,10 +1,10 @@
 package dev.stator.storage.archive.fold;
 
-import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
-import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;

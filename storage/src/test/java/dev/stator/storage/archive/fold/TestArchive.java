@@ -3,11 +3,11 @@ package dev.stator.storage.archive.fold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
-import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
