@@ -7,6 +7,8 @@ import dev.stator.storage.archive.objects.ObjectNames;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -222,8 +224,20 @@ public final class S3ObjectStore implements ObjectStore {
         try {
             return call.make(client());
         } catch (SdkException | UncheckedIOException e) {
-            throw new IOException(bucket + ": " + S3Clients.describe(e), e);
+            IOException failure = failureOf(e, bucket + ": " + S3Clients.describe(e));
+            failure.initCause(e);
+            throw failure;
         }
+    }
+
+    private static IOException failureOf(RuntimeException cause, String message) {
+        if (cause instanceof S3Exception refusal
+                && refusal.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
+            return new AccessDeniedException(null, null, message);
+        }
+        return S3Clients.isUnanswered(cause)
+                ? new InterruptedIOException(message)
+                : new IOException(message);
     }
 
     private synchronized S3Client client() throws IOException {

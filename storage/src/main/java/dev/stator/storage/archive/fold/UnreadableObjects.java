@@ -7,6 +7,8 @@ import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -16,7 +18,8 @@ import java.util.function.LongSupplier;
 /**
  * An epoch's store, in which an object counts as damaged once a read of it has failed for five
  * minutes while manifests could be read. Only a read is such proof: a store that refuses all reads
- * may still list and create. A wrong key is no failure of a read.
+ * may still list and create. A wrong key, a refused access and a timeout do not count, since the
+ * object is sound once the operator has removed their cause.
  */
 final class UnreadableObjects implements ObjectStore {
     private static final long STRIKE_MICROS = TimeUnit.SECONDS.toMicros(30);
@@ -62,7 +65,10 @@ final class UnreadableObjects implements ObjectStore {
             byte[] bytes = read.run();
             failures.remove(place);
             return bytes;
-        } catch (MissingObjectException | DamagedObjectException e) {
+        } catch (MissingObjectException
+                | DamagedObjectException
+                | AccessDeniedException
+                | InterruptedIOException e) {
             throw e;
         } catch (IOException e) {
             if (isOwn(place.name()) && strike(place) >= STRIKES_MAX) {

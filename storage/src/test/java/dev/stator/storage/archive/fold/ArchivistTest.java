@@ -354,6 +354,19 @@ class ArchivistTest {
     }
 
     @Test
+    void aPartToWhichAccessIsRefusedKeepsItsMoments() throws IOException {
+        uploadAndFold(1, "a");
+        long moment = uploadAndFold(2, "b");
+        store.isRefused = name -> name.startsWith(archive.epoch().layersPrefix());
+        archive.checkDemand = 1;
+        assertThat(drainFor(20).lastError()).isNotEmpty();
+        store.isRefused = _ -> false;
+
+        assertThat(drainFor(1).findings()).isEmpty();
+        assertThat(log.textsAt(moment)).containsExactly("a", "b");
+    }
+
+    @Test
     void aStoreThatRefusesAllReadsHasNoDamage() throws IOException {
         uploadAndFold(1, "a");
         store.isUnreadable = _ -> true;

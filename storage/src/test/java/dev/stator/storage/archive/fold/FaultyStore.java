@@ -3,6 +3,7 @@ package dev.stator.storage.archive.fold;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -14,6 +15,7 @@ final class FaultyStore implements ObjectStore {
     private final Random random;
     double failureRate;
     Predicate<String> isUnreadable = _ -> false;
+    Predicate<String> isRefused = _ -> false;
     long requests;
     long createdBytes;
 
@@ -34,6 +36,9 @@ final class FaultyStore implements ObjectStore {
 
     private void requestRead(String name) throws IOException {
         request();
+        if (isRefused.test(name)) {
+            throw new AccessDeniedException(name);
+        }
         if (isUnreadable.test(name)) {
             throw new IOException("Input/output error");
         }
