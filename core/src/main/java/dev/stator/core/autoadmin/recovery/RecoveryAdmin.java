@@ -130,13 +130,11 @@ public final class RecoveryAdmin {
                 () -> reply.accept(described(table)));
     }
 
+    /** While no windows are known, the latest restorable time is the earliest one. */
     private AdminResponse described(TableDescriptor table) {
         PointInTimeRecovery recovery = table.settings().recovery();
         if (recovery == null) {
             return AdminResponse.Recovery.DISABLED;
-        }
-        if (isOpening() && !isYoung(recovery.sinceMillis())) {
-            return new AdminResponse.Failed(RecoveryErrors.notOpen());
         }
         RestorableTimes times = times(table, recovery.earliestMillis(context.wallMillis()));
         return new AdminResponse.Recovery(

@@ -32,7 +32,7 @@ final class RecoveryErrors {
         return new ApiError.PointInTimeRecoveryUnavailable(
                 "The archive has no base of table '"
                         + tableName
-                        + "' yet. Please retry later; 'stator admin archive' shows its state");
+                        + "' yet. 'stator admin archive' shows whether one is on its way");
     }
 
     static ApiError notFoundAt(String tableName, long atMillis) {

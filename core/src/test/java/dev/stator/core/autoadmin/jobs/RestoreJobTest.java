@@ -373,6 +373,21 @@ class RestoreJobTest {
     }
 
     @Test
+    void recoveryIsDescribedWhileTheStoreIsAway() {
+        isStoreAway = true;
+        world.run(660_000);
+        world.lead(NODE_B);
+        world.run(1_000);
+        assertThat(world.ask(new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE)))
+                .isInstanceOfSatisfying(
+                        AdminResponse.Recovery.class,
+                        recovery -> {
+                            assertThat(recovery.periodDays()).isPositive();
+                            assertThat(recovery.latestMillis()).isEqualTo(enabledMillis);
+                        });
+    }
+
+    @Test
     void anOperatorCannotRestoreAMomentAtWhichTheSourceWasBeingRestored() {
         begin();
         long loadingMillis = world.wallMillis();
