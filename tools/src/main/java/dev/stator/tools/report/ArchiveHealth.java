@@ -59,6 +59,13 @@ final class ArchiveHealth {
     /** Returns the end of a healthy cluster's line. */
     String summary() {
         String summary = lagSeconds().isEmpty() ? "" : "; archive: " + lag();
+        long gaps =
+                archive.member("Tables").list().stream()
+                        .mapToLong(table -> table.member("Gaps").list().size())
+                        .sum();
+        if (gaps > 0) {
+            summary += "; gaps in the archive's windows: " + gaps;
+        }
         if (text(archive, "EpochCause").isEmpty()) {
             return summary;
         }

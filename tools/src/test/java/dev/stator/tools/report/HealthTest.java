@@ -88,11 +88,12 @@ class HealthTest {
                 json(
                         """
                         {'Now':'2026-01-01T12:00:00Z','EpochBegan':'2026-01-01T11:00:00Z','EpochCause':'copies',
-                         'Tables':[{'Latest':'x','LagSeconds':30},{'Table':'new'}],'Findings':[{'Open':false}]}\
+                         'Tables':[{'Latest':'x','LagSeconds':30},{'Gaps':[{}]}],'Findings':[{'Open':false}]}\
                         """));
         assertThat(health.forPeople())
                 .startsWith("healthy")
-                .contains("archive: restorable up to 30", "new epoch at 2026-01-01T11:00:00Z");
+                .contains("archive: restorable up to 30", "new epoch at 2026-01-01T11:00:00Z")
+                .contains("gaps in the archive's windows: 1");
         assertThat(health.asJson()).contains(json("'ArchiveLagSeconds':30"));
     }
 
