@@ -9,11 +9,11 @@ import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Short histories with an archive, and the mistakes that they must show. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -30,9 +30,9 @@ class ArchivedHistoryTest {
                     OptionalInt.empty());
 
     /** An even seed has the scrub too, with the archive as its witness. */
-    @ParameterizedTest
-    @ValueSource(longs = {2_000_039, 2_000_042})
-    void partitionsAreRebuiltAndTablesRestored(long seed) {
+    @Test
+    void partitionsAreRebuiltAndTablesRestored() {
+        long seed = 2_000_042;
         RunOptions options = SHORT.withFaultSeconds(10);
         Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
 

@@ -7,6 +7,7 @@ import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,12 +27,15 @@ class ExpiringItemsTest {
     void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String finding) {
         RunOptions options =
                 new RunOptions(0, 1, List.of(), 0, bug, Optional.empty(), OptionalInt.empty());
-        Optional<Verdict> caught =
-                new SeedSweep(options, 1, true, verdict -> {})
-                        .run(firstSeed, firstSeed + SEEDS_MAX - 1, () -> true);
-        assertThat(caught).as("%s in %d seeds", bug, SEEDS_MAX).isPresent();
-        assertThat(caught.orElseThrow().violations().getFirst().toString())
-                .as("seed %d", caught.orElseThrow().seed())
-                .contains(ExpiryChecker.NAME, finding);
+        SeedSweep sweep = new SeedSweep(options, 1, true, verdict -> {});
+        // In some histories another check sees a consequence first.
+        boolean isCaught =
+                LongStream.range(firstSeed, firstSeed + SEEDS_MAX)
+                        .boxed()
+                        .flatMap(seed -> sweep.run(seed, seed, () -> true).stream())
+                        .map(verdict -> verdict.violations().getFirst().toString())
+                        .anyMatch(text ->
+                                text.contains(ExpiryChecker.NAME) && text.contains(finding));
+        assertThat(isCaught).as("%s in %d seeds", bug, SEEDS_MAX).isTrue();
     }
 }

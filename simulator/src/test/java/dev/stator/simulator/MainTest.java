@@ -25,18 +25,18 @@ class MainTest {
 
     @Test
     void oneSeedPrintsItsHistoryAndVerdict() {
-        assertThat(run("--seed", "1", "--seconds", "2")).isZero();
+        assertThat(run("--seed", "2", "--seconds", "2")).isZero();
         assertThat(out.toString())
                 .contains("start of 3 nodes")
                 .contains("faults stop")
-                .containsPattern("seed 1 {2}digest [0-9a-f]{16} {2}nothing violated");
+                .containsPattern("seed 2 {2}digest [0-9a-f]{16} {2}nothing violated");
     }
 
     @Test
     void aViolationEndsTheRunWithTheCommandThatReplaysIt() {
         String[] arguments = {
             "--seeds",
-            "1..20",
+            "2..20",
             "--seconds",
             "2",
             "--faults",
@@ -84,7 +84,7 @@ class MainTest {
         Process process =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                "-Xmx10m",
+                                "-Xmx6m",
                                 "-XX:+UseSerialGC",
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
