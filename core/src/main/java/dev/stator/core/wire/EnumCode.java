@@ -33,12 +33,19 @@ final class EnumCode<E extends Enum<E>> {
     }
 
     void write(BinaryWriter writer, E constant) {
-        writer.writeByte(Objects.requireNonNull(numbers.get(constant)));
+        writer.writeByte(numberOf(constant));
+    }
+
+    int numberOf(E constant) {
+        return Objects.requireNonNull(numbers.get(constant));
     }
 
     E read(BinaryReader reader) {
-        int number = reader.readByte();
-        if (number >= byNumber.size()) {
+        return constantOf(reader.readByte());
+    }
+
+    E constantOf(int number) {
+        if (number < 0 || number >= byNumber.size()) {
             throw new MalformedEncodingException(
                     "unknown constant " + number + " beside " + byNumber);
         }

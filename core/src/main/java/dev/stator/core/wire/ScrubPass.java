@@ -23,6 +23,8 @@ public record ScrubPass(
         long bytes,
         Coverage coverage) {
 
+    private static final int ARCHIVE_SHIFT = 31;
+
     private static final EnumCode<Archive> ARCHIVES =
             EnumCode.of(
                     List.of(
@@ -145,8 +147,9 @@ public record ScrubPass(
         Fields.writeList(writer, pass.coverage.copies, Fields::writeNode);
         Fields.writeList(writer, pass.coverage.missed, Fields::writeNode);
         writer.writeVarint(pass.coverage.indexes);
-        writer.writeVarint(pass.coverage.missedIndexes);
-        ARCHIVES.write(writer, pass.coverage.archive);
+        // One number, so that a pass without an archive has no byte for it.
+        long archive = ARCHIVES.numberOf(pass.coverage.archive);
+        writer.writeVarint(archive << ARCHIVE_SHIFT | pass.coverage.missedIndexes);
     }
 
     static ScrubPass read(BinaryReader reader) {
@@ -156,11 +159,15 @@ public record ScrubPass(
                 reader.readBoolean(),
                 new Cursor(reader.readVarint(), reader.readBytes()),
                 reader.readVarint(),
-                new Coverage(
-                        Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
-                        Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode),
-                        reader.readVarint32(),
-                        reader.readVarint32(),
-                        ARCHIVES.read(reader)));
+                readCoverage(reader));
+    }
+
+    private static Coverage readCoverage(BinaryReader reader) {
+        List<NodeId> copies = Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode);
+        List<NodeId> missed = Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode);
+        int indexes = reader.readVarint32();
+        long rest = reader.readVarint();
+        Archive archive = ARCHIVES.constantOf(Math.clamp(rest >>> ARCHIVE_SHIFT, 0, Byte.MAX_VALUE));
+        return new Coverage(copies, missed, indexes, (int) rest & Integer.MAX_VALUE, archive);
     }
 }
