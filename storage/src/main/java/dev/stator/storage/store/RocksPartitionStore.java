@@ -374,7 +374,11 @@ public final class RocksPartitionStore implements PartitionStore {
             PerfContext counts = db.getPerfContext();
             long readBefore = counts.getBlockReadByte();
             byte[] stored = db.get(items, options, key);
-            gets.count(counts.getBlockReadByte() - readBefore);
+            long readBytes = counts.getBlockReadByte() - readBefore;
+            gets.count(readBytes);
+            if (readBytes > 0) {
+                throttle.onRead();
+            }
             return lost.checked(key, decoded(key, stored));
         } catch (RocksDBException e) {
             if (isDamage(e)) {

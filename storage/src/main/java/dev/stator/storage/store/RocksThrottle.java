@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the flushes, compactions and deletions of a RocksDB at its {@link BackgroundRate}. It has
  * no thread: the rate is set by the writes, flushes and ingestions of the store, which are all that
- * adds to its debt.
+ * adds to its debt, and by the gets that read files, which a rate of past writes would slow.
  */
 final class RocksThrottle {
     /** Of files that wait to be deleted; further ones go at once. */
@@ -30,7 +30,7 @@ final class RocksThrottle {
     private final BackgroundRate rate = new BackgroundRate(System.nanoTime());
 
     private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, 0, 0, 0);
-    private long lookAtNanos = System.nanoTime();
+    private volatile long lookAtNanos = System.nanoTime();
     private int flushes;
     private boolean ended;
 
@@ -63,6 +63,16 @@ final class RocksThrottle {
             look();
         }
         adjust();
+    }
+
+    /** A get has read from a file. */
+    void onRead() throws RocksDBException {
+        if (System.nanoTime() - lookAtNanos >= 0) {
+            synchronized (this) {
+                look();
+                adjust();
+            }
+        }
     }
 
     /** Runs what may wait for a flush, and leaves a file more. */

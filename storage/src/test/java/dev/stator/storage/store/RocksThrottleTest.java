@@ -75,6 +75,18 @@ class RocksThrottleTest {
     }
 
     @Test
+    void getsThatReadFilesLetTheRateFallAfterTheWrites() throws IOException {
+        write(40 * MIB); // More than the block cache, so that each get reads it.
+        store.flush();
+        long afterWrites = store.settings().limiter.getBytesPerSecond();
+
+        while (store.settings().limiter.getBytesPerSecond() >= afterWrites) {
+            assertThat(Thread.interrupted()).as("out of time").isFalse();
+            assertThat(store.get(KEY)).hasSize(40 * MIB);
+        }
+    }
+
+    @Test
     void flushesAndWhatCompactionsReadAndWriteAreLimited() throws IOException {
         for (int i = 0; i < 4; i++) {
             write(MIB / 4);
