@@ -167,7 +167,8 @@ public record ScrubPass(
         List<NodeId> missed = Fields.readList(reader, Fields.NODE_BYTES, Fields::readNode);
         int indexes = reader.readVarint32();
         long rest = reader.readVarint();
-        Archive archive = ARCHIVES.constantOf(Math.clamp(rest >>> ARCHIVE_SHIFT, 0, Byte.MAX_VALUE));
+        Archive archive =
+                ARCHIVES.constantOf(Math.clamp(rest >>> ARCHIVE_SHIFT, 0, Byte.MAX_VALUE));
         return new Coverage(copies, missed, indexes, (int) rest & Integer.MAX_VALUE, archive);
     }
 }
