@@ -118,7 +118,7 @@ class PartitionStateTest {
                         + "01"
                         + "01050100010709"
                         + "01%016x%016x".formatted(1, 2)
-                        + "00000000"
+                        + "000000"
                         + "01010001060300";
         PartitionState state =
                 new PartitionState(
