@@ -115,7 +115,7 @@ class SimulationTest {
 
     @Test
     void withoutFaultsNoRequestFails() {
-        Verdict verdict = run(2, SHORT.withFaults(List.of()));
+        Verdict verdict = run(1, SHORT.withFaults(List.of()));
         assertThat(verdict.violations()).isEmpty();
         assertThat(verdict.summary())
                 .anyMatch(line -> line.startsWith("requests") && !line.contains("unknown"));
