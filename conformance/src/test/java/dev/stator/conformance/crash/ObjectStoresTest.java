@@ -11,6 +11,7 @@ import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore.Listed;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -170,10 +171,10 @@ class ObjectStoresTest {
     @Test
     void aWrongBucketOrSecretIsNamedAndMakesNoObjectMissing() throws IOException {
         assertThatThrownBy(() -> minio().store("other", "").read("a"))
-                .isExactlyInstanceOf(IOException.class)
+                .isExactlyInstanceOf(AccessDeniedException.class)
                 .hasMessageContainingAll("s3://other/", "NoSuchBucket");
         assertThatThrownBy(() -> minio().store(Minio.BUCKET, "", "wrong").create("a", TEXT))
-                .isExactlyInstanceOf(IOException.class)
+                .isExactlyInstanceOf(AccessDeniedException.class)
                 .hasMessageContaining("SignatureDoesNotMatch");
     }
 }
