@@ -1,5 +1,6 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.metering.Meter;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
@@ -26,6 +27,7 @@ final class RouterCore {
     private final Agenda agenda = new Agenda();
     private final Backoff backoff;
     private final RetryBudget retries = new RetryBudget();
+    private final Meter meter = new Meter();
     private final Directory directory;
     private final NodeHealth storageHealth;
     private final Attempts asks;
@@ -79,6 +81,10 @@ final class RouterCore {
 
     long nowNanos() {
         return agenda.nowNanos();
+    }
+
+    Meter meter() {
+        return meter;
     }
 
     Directory directory() {

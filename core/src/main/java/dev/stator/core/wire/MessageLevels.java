@@ -120,7 +120,6 @@ final class MessageLevels {
     private static int of(PartitionResponse response) {
         return switch (response) {
             case PartitionResponse.Got _,
-                    PartitionResponse.Written _,
                     PartitionResponse.ConditionFailed _,
                     PartitionResponse.Page _,
                     PartitionResponse.Refused _,
@@ -133,6 +132,8 @@ final class MessageLevels {
                     PartitionResponse.Unavailable _,
                     PartitionResponse.Indeterminate _ ->
                     FIRST;
+            case PartitionResponse.Written written ->
+                    written.indexUnits().isEmpty() ? FIRST : DEADLINES;
             case PartitionResponse.ChangesRead _ -> STREAMS;
             case PartitionResponse.StreamShardEnded _, PartitionResponse.KeptChanges _ ->
                     NODES_JOIN;

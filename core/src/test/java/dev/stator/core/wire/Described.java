@@ -104,6 +104,7 @@ final class Described {
                 || (List.of("recovery", "restore", "restoredAtMillis").contains(name)
                         && value == null)
                 || (name.equals("rack") && "".equals(value))
+                || (name.equals("indexUnits") && List.of().equals(value))
                 || (name.equals("usage") && Optional.empty().equals(value));
     }
 

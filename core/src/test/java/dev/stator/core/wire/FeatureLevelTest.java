@@ -2,6 +2,7 @@ package dev.stator.core.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.replication.Ballot;
@@ -41,6 +42,9 @@ class FeatureLevelTest {
         String text = Described.text(message);
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
+        }
+        if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
+            return FeatureLevel.HIGHEST;
         }
         for (int level = FeatureLevel.HIGHEST; level > FeatureLevel.FIRST; level--) {
             for (String kind : KINDS.get(level - 2).split(" ", -1)) {
