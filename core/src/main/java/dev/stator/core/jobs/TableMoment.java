@@ -1,10 +1,23 @@
 package dev.stator.core.jobs;
 
+import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
+import java.util.Optional;
 
 /**
- * A table as one epoch of the archive has it at a moment.
+ * A table as one epoch of an archive has it at a moment.
  *
+ * @param old empty for the cluster's own archive
  * @param atMicros the highest timestamp that is included
  */
-public record TableMoment(long epoch, TableId table, long atMicros) {}
+public record TableMoment(Optional<OldEpoch> old, long epoch, TableId table, long atMicros) {
+
+    /** A moment of the cluster's own archive. */
+    public TableMoment(long epoch, TableId table, long atMicros) {
+        this(Optional.empty(), epoch, table, atMicros);
+    }
+
+    public static TableMoment of(OldEpoch old, TableId table, long atMicros) {
+        return new TableMoment(Optional.of(old), old.epoch(), table, atMicros);
+    }
+}

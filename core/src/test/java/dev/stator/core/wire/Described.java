@@ -101,8 +101,7 @@ final class Described {
     private static boolean isUnsaid(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
                 || (name.equals("timeLeftMillis") && Integer.valueOf(0).equals(value))
-                || (List.of("recovery", "restore", "restoredAtMillis").contains(name)
-                        && value == null)
+                || (List.of("recovery", "restore", "restored").contains(name) && value == null)
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("indexUnits") && List.of().equals(value))
                 || (name.equals("usage") && Optional.empty().equals(value));

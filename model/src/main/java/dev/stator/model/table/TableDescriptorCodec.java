@@ -297,7 +297,12 @@ public final class TableDescriptorCodec {
         writer.bool("DeletionProtection", settings.deletionProtection()).record("Tags", tags);
         writeRecovery(writer, settings.recovery());
         writeRestore(writer, settings.restore());
-        writer.number("RestoredAtMillis", settings.restoredAtMillis());
+        TableSettings.Restored restored = settings.restored();
+        if (restored != null) {
+            FieldWriter ended = new FieldWriter().number("EndedMillis", restored.endedMillis());
+            writeRestore(ended, restored.restore());
+            writer.record("Restored", ended);
+        }
     }
 
     private static void writeRecovery(FieldWriter writer, @Nullable PointInTimeRecovery recovery) {
@@ -392,7 +397,15 @@ public final class TableDescriptorCodec {
                 tags,
                 readRecovery(reader),
                 readRestore(reader),
-                reader.numberIfPresent("RestoredAtMillis"));
+                reader.has("Restored") ? readRestored(reader.record("Restored")) : null);
+    }
+
+    private static TableSettings.Restored readRestored(FieldReader restored) {
+        Restore restore = readRestore(restored);
+        if (restore == null) {
+            throw new MalformedEncodingException("missing: Restore");
+        }
+        return new TableSettings.Restored(restore, restored.number("EndedMillis"));
     }
 
     private static Encryption readEncryption(FieldReader reader) {

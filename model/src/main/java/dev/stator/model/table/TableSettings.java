@@ -2,6 +2,7 @@ package dev.stator.model.table;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.Objects;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeToLive null where it was never set
  * @param recovery null where point-in-time recovery is disabled
  * @param restore null unless a restore is filling the table
- * @param restoredAtMillis when a restore had filled the table; null if none has
+ * @param restored null unless a restore has filled the table
  */
 public record TableSettings(
         Billing billing,
@@ -23,7 +24,7 @@ public record TableSettings(
         SequencedMap<String, String> tags,
         @Nullable PointInTimeRecovery recovery,
         @Nullable Restore restore,
-        @Nullable Long restoredAtMillis) {
+        @Nullable Restored restored) {
     public TableSettings {
         tags = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(tags));
     }
@@ -99,6 +100,9 @@ public record TableSettings(
      */
     public record TimeToLive(boolean enabled, String attributeName, long changedAtMillis) {}
 
+    /** The restore that has filled a table, and when it ended. */
+    public record Restored(Restore restore, long endedMillis) {}
+
     public TableSettings withBilling(Billing changed) {
         return new TableSettings(
                 changed,
@@ -109,7 +113,7 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restoredAtMillis);
+                restored);
     }
 
     public TableSettings withStorage(Storage changed) {
@@ -122,7 +126,7 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restoredAtMillis);
+                restored);
     }
 
     public TableSettings withStream(@Nullable Stream changed) {
@@ -135,7 +139,7 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restoredAtMillis);
+                restored);
     }
 
     public TableSettings withTimeToLive(@Nullable TimeToLive changed) {
@@ -148,20 +152,12 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restoredAtMillis);
+                restored);
     }
 
     public TableSettings withDeletionProtection(boolean changed) {
         return new TableSettings(
-                billing,
-                storage,
-                stream,
-                timeToLive,
-                changed,
-                tags,
-                recovery,
-                restore,
-                restoredAtMillis);
+                billing, storage, stream, timeToLive, changed, tags, recovery, restore, restored);
     }
 
     public TableSettings withTags(SequencedMap<String, String> changed) {
@@ -174,7 +170,7 @@ public record TableSettings(
                 changed,
                 recovery,
                 restore,
-                restoredAtMillis);
+                restored);
     }
 
     public TableSettings withRecovery(@Nullable PointInTimeRecovery changed) {
@@ -187,7 +183,7 @@ public record TableSettings(
                 tags,
                 changed,
                 restore,
-                restoredAtMillis);
+                restored);
     }
 
     public TableSettings withRestore(@Nullable Restore changed) {
@@ -200,10 +196,13 @@ public record TableSettings(
                 tags,
                 recovery,
                 changed,
-                restoredAtMillis);
+                restored);
     }
 
-    /** Returns the settings after the restore has filled the table. */
+    /**
+     * Returns the settings after the restore has filled the table. Point-in-time recovery begins
+     * now, since earlier moments have only a part of the items.
+     */
     public TableSettings restoredAt(long nowMillis) {
         return new TableSettings(
                 billing,
@@ -212,8 +211,8 @@ public record TableSettings(
                 timeToLive,
                 deletionProtection,
                 tags,
-                recovery,
+                recovery == null ? null : new PointInTimeRecovery(recovery.periodDays(), nowMillis),
                 null,
-                nowMillis);
+                new Restored(Objects.requireNonNull(restore), nowMillis));
     }
 }

@@ -42,6 +42,10 @@ class TableDescriptorCodecTest {
         TableDescriptor table = smallest().withSettings(settings);
         assertThat(TableDescriptorCodec.fromItem(TableDescriptorCodec.toItem(table)))
                 .isEqualTo(table);
+        TableDescriptor filled = smallest().withSettings(settings.restoredAt(80));
+        assertThat(TableDescriptorCodec.fromItem(TableDescriptorCodec.toItem(filled)))
+                .isEqualTo(filled);
+        assertThat(filled.settings().recovery()).isEqualTo(new PointInTimeRecovery(7, 80));
     }
 
     @Test

@@ -117,7 +117,7 @@ final class StoredLevels {
     private static int ofTable(Item item) {
         if (item.get("PointInTimeRecovery") != null
                 || item.get("Restore") != null
-                || item.get("RestoredAtMillis") != null) {
+                || item.get("Restored") != null) {
             return 9;
         }
         if (item.get("Pages") != null || item.get("Splits") != null) {

@@ -19,6 +19,7 @@ import dev.stator.replication.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -74,10 +75,16 @@ public record TableRecord(
                         true,
                         List.of(),
                         Item.EMPTY);
+        return record.isIn(Restore.Phase.LOADING)
+                ? record
+                : record.withStreamAndExpiryBegun(table.identity().createdAtMillis());
+    }
+
+    private TableRecord withStreamAndExpiryBegun(long nowMillis) {
         TableSettings settings = table.settings();
         return settings.stream() == null && settings.timeToLive() == null
-                ? record
-                : record.redefined(table.identity().createdAtMillis());
+                ? this
+                : redefined(nowMillis);
     }
 
     public TableId id() {
@@ -175,6 +182,21 @@ public record TableRecord(
         return changed(table.withSettings(table.settings().withRestore(restore)));
     }
 
+    /** Returns the next version, after the loader has written all items. */
+    public TableRecord loaded(long nowMillis) {
+        Restore restore = Objects.requireNonNull(table.settings().restore());
+        return withRestore(restore.in(Restore.Phase.INDEXING)).withStreamAndExpiryBegun(nowMillis);
+    }
+
+    /** Returns the next version, which deletes a table whose restore has failed. */
+    public TableRecord abandoned() {
+        TableSettings settings = table.settings().withRestore(null).withRecovery(null);
+        return changed(
+                        table.withSettings(streams.isEmpty() ? settings.withStream(null) : settings)
+                                .withStatus(TableStatus.DELETING))
+                .withStreamEnded();
+    }
+
     // ---- Streams
 
     /** Returns the table's current or last stream; null if it has none, or that is forgotten. */
@@ -184,6 +206,10 @@ public record TableRecord(
 
     /** Returns what the partitions must know. For a DELETING table the stream in it is disabled. */
     public TableDefinition definition() {
+        if (isIn(Restore.Phase.LOADING)) {
+            // Loaded items belong in no stream, and a partition refuses them after any delete.
+            return TableDefinition.of(table.schema().withGlobalIndexes(List.of()));
+        }
         StreamRecord latest = latestStream();
         return new TableDefinition(
                 schemaOfPartitions(),
@@ -197,9 +223,6 @@ public record TableRecord(
      */
     private TableSchema schemaOfPartitions() {
         TableSchema schema = table.schema();
-        if (isIn(Restore.Phase.LOADING)) {
-            return schema.withGlobalIndexes(List.of());
-        }
         if (!isIn(Restore.Phase.INDEXING)) {
             return schema;
         }

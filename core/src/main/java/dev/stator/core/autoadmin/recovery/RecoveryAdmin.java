@@ -14,6 +14,7 @@ import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSettings;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -206,13 +207,13 @@ public final class RecoveryAdmin {
         long nowMillis = context.wallMillis();
         // The archive also has the moments at which a restored source held only a part of its
         // items.
-        Long restoredAtMillis = source.settings().restoredAtMillis();
+        TableSettings.Restored restored = source.settings().restored();
         RestorableTimes times =
                 times(
                         source,
-                        restoredAtMillis == null
+                        restored == null
                                 ? source.identity().createdAtMillis()
-                                : restoredAtMillis);
+                                : restored.endedMillis());
         boolean isArchived = archive.isArchived(source.id());
         Optional<ApiError> refusal;
         if (source.isRestoring()) {

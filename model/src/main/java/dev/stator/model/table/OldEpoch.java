@@ -1,0 +1,22 @@
+package dev.stator.model.table;
+
+/**
+ * One epoch in the archive of another cluster. This cluster reads it, and never changes it.
+ *
+ * @param place a directory, or {@code s3://BUCKET/PREFIX}
+ * @param cluster the identifier of the cluster that has written it
+ */
+public record OldEpoch(String place, String cluster, long epoch) {
+
+    FieldWriter write() {
+        return new FieldWriter()
+                .string("Place", place)
+                .string("Cluster", cluster)
+                .number("Epoch", epoch);
+    }
+
+    static OldEpoch read(FieldReader reader) {
+        return new OldEpoch(
+                reader.string("Place"), reader.string("Cluster"), reader.number("Epoch"));
+    }
+}
