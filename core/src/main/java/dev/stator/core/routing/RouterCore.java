@@ -1,6 +1,7 @@
 package dev.stator.core.routing;
 
 import dev.stator.core.metering.Meter;
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
@@ -73,6 +74,10 @@ final class RouterCore {
     /** A route that was not used for a while may name a node that has left the cluster since. */
     boolean isStorageNode(NodeId node) {
         return storageNodeIds.contains(node);
+    }
+
+    Throttling throttling() {
+        return place.throttling().get();
     }
 
     Agenda agenda() {

@@ -105,6 +105,9 @@ public final class FeatureLevel {
     /** Tables have point-in-time recovery, and jobs restore them. */
     public static final int RESTORES = 9;
 
+    /** Requests can be throttled, and the system group stores the setting for it. */
+    public static final int THROTTLING = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 

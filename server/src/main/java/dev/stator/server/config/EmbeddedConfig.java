@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,8 @@ public record EmbeddedConfig(
         Optional<SeedConfig> seed,
         boolean asDynamoDbLocal,
         ScrubLimits scrub,
-        ArchiveSettings archive) {
+        ArchiveSettings archive,
+        ThrottlingMode throttling) {
     /** The zones of the embedded cluster, one storage node in each. */
     public static final List<String> ZONES = List.of("a", "b", "c");
 
@@ -37,26 +39,33 @@ public record EmbeddedConfig(
                 Optional.empty(),
                 false,
                 ScrubLimits.DEFAULT,
-                ArchiveSettings.NONE);
+                ArchiveSettings.NONE,
+                ThrottlingMode.OFF);
     }
 
     /** The same with other tables and items to begin with. */
     public EmbeddedConfig withSeed(Optional<SeedConfig> other) {
         return new EmbeddedConfig(
-                http, data, access, metrics, other, asDynamoDbLocal, scrub, archive);
+                http, data, access, metrics, other, asDynamoDbLocal, scrub, archive, throttling);
     }
 
     public EmbeddedConfig withDynamoDbLocal(boolean as) {
-        return new EmbeddedConfig(http, data, access, metrics, seed, as, scrub, archive);
+        return new EmbeddedConfig(
+                http, data, access, metrics, seed, as, scrub, archive, throttling);
     }
 
     public EmbeddedConfig withScrub(ScrubLimits limits) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, asDynamoDbLocal, limits, archive);
+                http, data, access, metrics, seed, asDynamoDbLocal, limits, archive, throttling);
     }
 
     public EmbeddedConfig withArchive(ArchiveSettings settings) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, asDynamoDbLocal, scrub, settings);
+                http, data, access, metrics, seed, asDynamoDbLocal, scrub, settings, throttling);
+    }
+
+    public EmbeddedConfig withThrottling(ThrottlingMode mode) {
+        return new EmbeddedConfig(
+                http, data, access, metrics, seed, asDynamoDbLocal, scrub, archive, mode);
     }
 }

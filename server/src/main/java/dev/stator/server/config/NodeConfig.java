@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,8 @@ public record NodeConfig(
         EmptyDirectory whenEmpty,
         boolean addsZone,
         ScrubLimits scrub,
-        ArchiveSettings archive) {
+        ArchiveSettings archive,
+        ThrottlingMode throttling) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -52,7 +54,8 @@ public record NodeConfig(
                 EmptyDirectory.FORMS_CLUSTER,
                 false,
                 ScrubLimits.DEFAULT,
-                ArchiveSettings.NONE);
+                ArchiveSettings.NONE,
+                ThrottlingMode.OFF);
     }
 
     public NodeConfig withScrub(ScrubLimits limits) {
@@ -66,7 +69,8 @@ public record NodeConfig(
                 whenEmpty,
                 addsZone,
                 limits,
-                archive);
+                archive,
+                throttling);
     }
 
     public NodeConfig withArchive(ArchiveSettings settings) {
@@ -80,7 +84,23 @@ public record NodeConfig(
                 whenEmpty,
                 addsZone,
                 scrub,
-                settings);
+                settings,
+                throttling);
+    }
+
+    public NodeConfig withThrottling(ThrottlingMode mode) {
+        return new NodeConfig(
+                name,
+                nodes,
+                access,
+                metrics,
+                featureLevel,
+                rpcTls,
+                whenEmpty,
+                addsZone,
+                scrub,
+                archive,
+                mode);
     }
 
     /** The node that this process is. */

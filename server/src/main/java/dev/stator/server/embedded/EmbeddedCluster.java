@@ -1,5 +1,6 @@
 package dev.stator.server.embedded;
 
+import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
@@ -56,6 +57,7 @@ public final class EmbeddedCluster implements RunningServer {
     private final MemoryBudget memory;
     private final ZoneDirectories zones;
     private final ProcessArchive archive;
+    private final KnownThrottling throttling;
     private final IndexProgress indexes = new IndexProgress();
     private final LocalTransport transport = new LocalTransport();
     private final SharedClock clock = new SharedClock();
@@ -74,6 +76,7 @@ public final class EmbeddedCluster implements RunningServer {
                         EmbeddedConfig.ZONES.size(),
                         config.data() instanceof DataLocation.Directory);
         this.archive = ProcessArchive.ofEmbedded(config.archive(), config.data(), memory);
+        this.throttling = new KnownThrottling(config.throttling());
         this.zones = new ZoneDirectories(config.data());
         Thread loader =
                 Thread.ofPlatform()
@@ -91,7 +94,8 @@ public final class EmbeddedCluster implements RunningServer {
                             config.access(),
                             true,
                             transport,
-                            () -> RouterClocks.of(clock.get()));
+                            () -> RouterClocks.of(clock.get()),
+                            throttling);
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =
@@ -195,7 +199,8 @@ public final class EmbeddedCluster implements RunningServer {
                 memory,
                 scrub,
                 archive,
-                routers.loads(watchLoop));
+                routers.loads(watchLoop),
+                throttling);
     }
 
     private void addMetrics(MetricSnapshots.Builder all) {

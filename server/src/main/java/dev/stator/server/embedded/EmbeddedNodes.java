@@ -1,5 +1,6 @@
 package dev.stator.server.embedded;
 
+import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
@@ -69,7 +70,8 @@ final class EmbeddedNodes implements AutoCloseable {
             MemoryBudget memory,
             ScrubLimits scrub,
             ProcessArchive archive,
-            LoadPort loads) {}
+            LoadPort loads,
+            KnownThrottling throttling) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -182,7 +184,8 @@ final class EmbeddedNodes implements AutoCloseable {
                         shared.memory(),
                         shared.scrub(),
                         Optional.of(shared.archive().accessOf(genesis.clusterId())),
-                        shared.loads());
+                        shared.loads(),
+                        shared.throttling());
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

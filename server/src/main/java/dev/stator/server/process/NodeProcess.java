@@ -1,5 +1,6 @@
 package dev.stator.server.process;
 
+import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -187,6 +188,7 @@ final class NodeProcess implements RunningServer {
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
+        KnownThrottling throttling = new KnownThrottling(config.throttling(), levels::inForce);
         Routers own =
                 new Routers(
                         self,
@@ -197,9 +199,10 @@ final class NodeProcess implements RunningServer {
                                 sendOfRouter(
                                         FeatureLevel.ofRouter(envelope, levels.inForce()),
                                         transport),
-                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis));
+                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
+                        throttling);
         routers = Optional.of(own);
-        News news = new News(levels, transport, nodes, clocks);
+        News news = new News(levels, transport, nodes, clocks, throttling);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
         restorable = Optional.empty();
         parts.push(runtime);
@@ -233,7 +236,7 @@ final class NodeProcess implements RunningServer {
             NodeFiles files,
             Transport transport,
             Routers own,
-            ClusterNews news,
+            News news,
             NodeThreads threads)
             throws IOException {
         return new NodeRuntime(
@@ -247,6 +250,7 @@ final class NodeProcess implements RunningServer {
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
                                 memory)
                         .with(news)
+                        .with(news.throttling())
                         .with(config.scrub())
                         .withArchive(
                                 archive.map(opened -> opened.accessOf(genesis.clusterId())),
@@ -333,7 +337,11 @@ final class NodeProcess implements RunningServer {
     }
 
     private record News(
-            AnnouncedLevels levels, RpcTransport transport, KnownNodes nodes, WallClocks clocks)
+            AnnouncedLevels levels,
+            RpcTransport transport,
+            KnownNodes nodes,
+            WallClocks clocks,
+            KnownThrottling throttling)
             implements ClusterNews {
         @Override
         public boolean mayLead() {

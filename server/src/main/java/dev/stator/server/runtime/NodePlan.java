@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
@@ -32,7 +33,8 @@ public record NodePlan(
         MemoryBudget memory,
         ScrubLimits scrub,
         Optional<ArchiveAccess> archive,
-        LoadPort loads) {
+        LoadPort loads,
+        KnownThrottling throttling) {
 
     public NodePlan {
         founders = List.copyOf(founders);
@@ -60,25 +62,65 @@ public record NodePlan(
                 ScrubLimits.DEFAULT,
                 Optional.empty(),
                 (_, _, then) ->
-                        then.accept(new LoadPort.Deferred("The process has no request router")));
+                        then.accept(new LoadPort.Deferred("The process has no request router")),
+                new KnownThrottling(ThrottlingMode.OFF));
     }
 
     public NodePlan with(ClusterNews others) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, others, memory, scrub,
-                archive, loads);
+                name,
+                self,
+                founders,
+                shards,
+                timing,
+                caches,
+                indexes,
+                others,
+                memory,
+                scrub,
+                archive,
+                loads,
+                throttling);
     }
 
     public NodePlan with(ScrubLimits limits) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, limits,
-                archive, loads);
+                name,
+                self,
+                founders,
+                shards,
+                timing,
+                caches,
+                indexes,
+                news,
+                memory,
+                limits,
+                archive,
+                loads,
+                throttling);
+    }
+
+    public NodePlan with(KnownThrottling known) {
+        return new NodePlan(
+                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, archive,
+                loads, known);
     }
 
     public NodePlan withArchive(Optional<ArchiveAccess> access, LoadPort port) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, access,
-                port);
+                name,
+                self,
+                founders,
+                shards,
+                timing,
+                caches,
+                indexes,
+                news,
+                memory,
+                scrub,
+                access,
+                port,
+                throttling);
     }
 
     /**

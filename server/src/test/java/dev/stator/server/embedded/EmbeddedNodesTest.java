@@ -2,6 +2,8 @@ package dev.stator.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.server.runtime.KnownThrottling;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.archive.ProcessArchive;
@@ -36,7 +38,8 @@ class EmbeddedNodesTest {
                                 ArchiveSettings.NONE,
                                 new DataLocation.InMemory(),
                                 MemoryBudget.ofProcess(3)),
-                        (_, _, _) -> {});
+                        (_, _, _) -> {},
+                        new KnownThrottling(ThrottlingMode.OFF));
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

@@ -3,6 +3,7 @@ package dev.stator.server.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -159,7 +160,8 @@ class DiskReplacementTest {
                         EmptyDirectory.JOINS_OR_IS_REFILLED,
                         false,
                         ScrubLimits.DEFAULT,
-                        ArchiveSettings.NONE);
+                        ArchiveSettings.NONE,
+                        ThrottlingMode.OFF);
         return run(config, empty);
     }
 

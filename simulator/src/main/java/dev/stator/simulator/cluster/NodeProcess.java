@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.jobs.LoadPort;
@@ -129,6 +130,12 @@ final class NodeProcess implements ArchiveHost {
 
     private static List<NodeId> ids(NodeList nodes) {
         return nodes.nodes().stream().map(ClusterNode::node).toList();
+    }
+
+    Throttling throttling() {
+        return node.cluster()
+                .configuredThrottling()
+                .atLevel(node.cluster().versions().inForceAt(node));
     }
 
     /** The cluster has these nodes from now on. */
