@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.autoadmin.jobs.Restores;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
@@ -76,7 +77,7 @@ final class Tenure {
         splits = new SplitCoordinator(context);
         relocation = new Relocation(context, splits.findings());
         nodes = new NodeAdmin(context, splits, archive, surroundings.founders());
-        jobs = new JobAdmin(context, archive);
+        jobs = new JobAdmin(context, archive, List.of(new Restores(context, archive)));
         recovery = new RecoveryAdmin(context, archive, tables);
         reconciler = new Reconciler(context);
         endedGroups = new EndedGroupsFeed(context);

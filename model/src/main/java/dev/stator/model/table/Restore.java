@@ -8,7 +8,31 @@ import java.util.concurrent.TimeUnit;
  * @param source the table whose archive is read; it may have been deleted since
  * @param atMillis the restored moment. A change with a timestamp in this millisecond is included
  */
-public record Restore(TableId source, String sourceName, long atMillis, Phase phase) {
+public record Restore(
+        TableId source, String sourceName, long atMillis, Phase phase, Origin origin) {
+    /** Where the items come from. */
+    public sealed interface Origin {}
+
+    /** The cluster's own archive has the source at the moment. */
+    public record PointInTime() implements Origin {}
+
+    /** The objects of a bucket have the items. There is no source and no moment. */
+    public record Import() implements Origin {}
+
+    /** A restore from the cluster's own archive. */
+    public Restore(TableId source, String sourceName, long atMillis, Phase phase) {
+        this(source, sourceName, atMillis, phase, new PointInTime());
+    }
+
+    /** Returns the restore with which the table of an import begins. */
+    public static Restore ofImport() {
+        return new Restore(TableId.NONE, "", 0, Phase.LOADING, new Import());
+    }
+
+    public boolean isImport() {
+        return origin instanceof Import;
+    }
+
     /** The phases, in their order. */
     public enum Phase {
         /** The loader writes the items. The partitions know of no global index. */
@@ -30,6 +54,6 @@ public record Restore(TableId source, String sourceName, long atMillis, Phase ph
     }
 
     public Restore in(Phase next) {
-        return new Restore(source, sourceName, atMillis, next);
+        return new Restore(source, sourceName, atMillis, next, origin);
     }
 }

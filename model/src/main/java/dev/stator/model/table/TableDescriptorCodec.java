@@ -328,7 +328,7 @@ public final class TableDescriptorCodec {
         if (restore != null) {
             writer.record(
                     "Restore",
-                    new FieldWriter()
+                    writeOrigin(new FieldWriter(), restore.origin())
                             .number("SourceId", restore.source().value())
                             .string("SourceName", restore.sourceName())
                             .number("AtMillis", restore.atMillis())
@@ -345,7 +345,22 @@ public final class TableDescriptorCodec {
                 new TableId(restore.number("SourceId")),
                 restore.string("SourceName"),
                 restore.number("AtMillis"),
-                restore.constant("Phase", Restore.Phase.class));
+                restore.constant("Phase", Restore.Phase.class),
+                readOrigin(restore));
+    }
+
+    private static FieldWriter writeOrigin(FieldWriter restore, Restore.Origin origin) {
+        return switch (origin) {
+            case Restore.PointInTime _ -> restore;
+            case Restore.Import _ -> restore.record("Import", new FieldWriter());
+        };
+    }
+
+    private static Restore.Origin readOrigin(FieldReader restore) {
+        if (restore.has("Import")) {
+            return new Restore.Import();
+        }
+        return new Restore.PointInTime();
     }
 
     private static void writeStream(FieldWriter writer, TableSettings.@Nullable Stream stream) {

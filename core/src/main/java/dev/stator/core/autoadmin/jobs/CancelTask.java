@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.jobs;
 
+import java.util.function.Predicate;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.Commit;
@@ -7,7 +8,6 @@ import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Job;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.table.TableId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -15,10 +15,16 @@ import java.util.function.Consumer;
 /** Cancels a job. {@link JobAdmin} then removes what the job has made. */
 final class CancelTask extends ClientTask {
     private final long id;
+    private final Predicate<Job> canBeCancelled;
 
-    CancelTask(AdminContext context, long id, Consumer<AdminResponse> reply) {
+    CancelTask(
+            AdminContext context,
+            long id,
+            Predicate<Job> canBeCancelled,
+            Consumer<AdminResponse> reply) {
         super(context, reply);
         this.id = id;
+        this.canBeCancelled = canBeCancelled;
     }
 
     @Override
@@ -33,7 +39,7 @@ final class CancelTask extends ClientTask {
                                     + ": 'stator admin jobs' lists its jobs"));
         } else if (job.get().state() == Job.State.CANCELLED) {
             endUnchanged(new AdminResponse.Jobs(List.of(job.get())));
-        } else if (job.get().hasEnded() || !canBeUndone(job.get())) {
+        } else if (job.get().hasEnded() || !canBeCancelled.test(job.get())) {
             fail(new ApiError.Validation("Job " + id + " has ended, and cannot be cancelled"));
         } else if (beginWriting()) {
             Job cancelled = job.get().ended(Job.State.CANCELLED, "", context().wallMillis());
@@ -43,16 +49,6 @@ final class CancelTask extends ClientTask {
                             before.with(List.of(cancelled)),
                             commit -> written(commit, cancelled));
         }
-    }
-
-    private boolean canBeUndone(Job job) {
-        return switch (job.subject()) {
-            // Clients may have written to a table that has opened.
-            case Job.Restoring _ ->
-                    tables().find(new TableId(id))
-                            .filter(record -> record.table().isClosed())
-                            .isPresent();
-        };
     }
 
     private void written(Commit commit, Job cancelled) {

@@ -34,16 +34,16 @@ public final class JobAdmin {
     private final AdminContext context;
     private final JobWorker worker;
     private final ArchiveAdmin archive;
-    private final Restores restores;
+    private final List<JobKind> kinds;
     private List<JobOrder> assigned = List.of();
     private long checkpointedNanos;
     private boolean writing;
 
-    public JobAdmin(AdminContext context, ArchiveAdmin archive) {
+    public JobAdmin(AdminContext context, ArchiveAdmin archive, List<JobKind> kinds) {
         this.context = context;
         this.worker = context.host().jobWorker();
         this.archive = archive;
-        this.restores = new Restores(context, archive);
+        this.kinds = List.copyOf(kinds);
         this.checkpointedNanos = context.nowNanos();
     }
 
@@ -51,7 +51,10 @@ public final class JobAdmin {
         switch (request) {
             case AdminRequest.ListJobs _ -> context.answerAsLeader(this::list, reply);
             case AdminRequest.CancelJob(long id) ->
-                    context.submit(new CancelTask(context, id, reply), reply);
+                    context.submit(
+                            new CancelTask(
+                                    context, id, job -> kindOf(job).canBeCancelled(job), reply),
+                            reply);
         }
     }
 
@@ -64,21 +67,22 @@ public final class JobAdmin {
         if (job.hasEnded()) {
             return job;
         }
-        return restores.obstacle(job)
+        return kindOf(job)
+                .obstacle(job)
                 .or(() ->
                         report(job)
                                 .filter(report -> report.state() == JobWorker.State.WAITING)
                                 .map(Report::reason))
                 .map(why -> job.in(Job.State.WAITING, why))
-                .orElseGet(() -> job.in(Job.State.RUNNING, restores.activity(job)));
+                .orElseGet(() -> job.in(Job.State.RUNNING, kindOf(job).activity(job)));
     }
 
     public void changed(TableRecord record) {
-        restores.changed(record);
+        kinds.forEach(kind -> kind.changed(record));
     }
 
     public void removed(TableId table) {
-        restores.removed(table);
+        kinds.forEach(kind -> kind.removed(table));
     }
 
     /** Takes the steps that are due. It is called with every tick. */
@@ -86,20 +90,21 @@ public final class JobAdmin {
         if (isQuiet() && assigned.isEmpty()) {
             return;
         }
-        restores.tick();
+        kinds.forEach(JobKind::tick);
         List<JobOrder> orders = new ArrayList<>();
         for (Job job : stored().jobs()) {
             if (job.hasEnded()) {
-                restores.undo(job);
+                kindOf(job).ended(job);
             } else {
-                restores.task(job)
+                kindOf(job)
+                        .task(job)
                         .ifPresent(
                                 task -> orders.add(new JobOrder(job.id(), task, job.progress())));
                 report(job)
                         .filter(report ->
                                 report.state() == JobWorker.State.DONE
                                         && report.progress().equals(job.progress()))
-                        .ifPresent(_ -> restores.loaded(job));
+                        .ifPresent(_ -> kindOf(job).taskDone(job));
             }
         }
         assign(orders);
@@ -124,7 +129,8 @@ public final class JobAdmin {
     /** Returns the jobs that differ from what is stored. */
     private List<Job> changes(boolean withProgress) {
         List<Job> changes = new ArrayList<>();
-        restores.wanted().stream()
+        kinds.stream()
+                .flatMap(kind -> kind.wanted().stream())
                 .filter(job -> stored().find(job.id()).isEmpty())
                 .forEach(changes::add);
         for (Job job : stored().jobs()) {
@@ -137,7 +143,7 @@ public final class JobAdmin {
     }
 
     private Job present(Job job, boolean withProgress) {
-        if (restores.isDone(job)) {
+        if (kindOf(job).isDone(job)) {
             return job.ended(Job.State.DONE, "", context.wallMillis());
         }
         return report(job)
@@ -157,11 +163,16 @@ public final class JobAdmin {
 
     /** Returns the worker's report of a job for which it still has something to do. */
     private Optional<Report> report(Job job) {
-        return restores.task(job)
+        return kindOf(job)
+                .task(job)
                 .flatMap(_ ->
                         worker.reports().stream()
                                 .filter(report -> report.id() == job.id())
                                 .findFirst());
+    }
+
+    private JobKind kindOf(Job job) {
+        return kinds.stream().filter(kind -> kind.owns(job.subject())).findFirst().orElseThrow();
     }
 
     private JobList stored() {
@@ -170,7 +181,8 @@ public final class JobAdmin {
 
     /** Returns whether no job is unfinished. */
     public boolean isQuiet() {
-        return restores.isEmpty() && stored().jobs().stream().allMatch(Job::hasEnded);
+        return kinds.stream().allMatch(JobKind::isEmpty)
+                && stored().jobs().stream().allMatch(Job::hasEnded);
     }
 
     /** Takes all jobs from the worker, because the tenure ends. */

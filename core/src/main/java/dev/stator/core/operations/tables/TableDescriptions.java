@@ -119,7 +119,7 @@ public record TableDescriptions(String region, long nowMillis) {
         limits(settings.billing().throughput()).ifPresent(description::onDemandThroughput);
         describeStream(table, description);
         Restore restore = settings.restore();
-        if (restore != null) {
+        if (restore != null && !restore.isImport()) {
             description.restoreSummary(
                     new RestoreSummary(
                             TableReference.arn(region, table.accountId(), restore.sourceName()),

@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.jobs;
 
+import dev.stator.model.table.TableId;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
@@ -22,9 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worker of jobs. It has one cursor and one {@link Loader} at a time, so its memory does not
- * depend on the number or the size of jobs. The jobs take turns, and a small restore does not wait
- * for the end of a large one.
+ * The worker of jobs. It has one {@link JobRun} at a time, so its memory does not depend on the
+ * number or the size of jobs. The jobs take turns, and a small restore does not wait for the end of
+ * a large one.
  *
  * <p>Auto-admin calls {@link #assign} and {@link #reports}. Another thread calls {@link #step},
  * which may block.
@@ -62,14 +63,15 @@ public final class ArchiveWorker implements JobWorker {
         }
     }
 
-    private record Turn(Assigned job, Loader loader, long beganNanos) {}
+    private record Turn(Assigned job, JobRun run, long beganNanos) {}
 
     private record Lookup(
             TableMoment moment, PlacementKey key, AtomicReference<Optional<Found>> found) {}
 
     private final BlockingQueue<Lookup> lookups = new ArrayBlockingQueue<>(LOOKUPS_MAX);
     private final ItemSource source;
-    private final Loader.Surroundings surroundings;
+    private final JobRun.Opener others;
+    private final JobRun.Surroundings surroundings;
     private volatile List<Assigned> jobs = List.of();
     private @Nullable Turn turn;
 
@@ -78,8 +80,23 @@ public final class ArchiveWorker implements JobWorker {
      * @param wake makes the next step due; any thread may call it
      */
     public ArchiveWorker(ItemSource source, LoadPort port, LongSupplier clock, Runnable wake) {
+        this(source, ArchiveWorker::refuse, new JobRun.Surroundings(port, clock, wake));
+    }
+
+    /**
+     * @param others opens the tasks that are no {@link JobOrder.Load}
+     */
+    public ArchiveWorker(
+            ItemSource source, JobRun.Opener others, JobRun.Surroundings surroundings) {
         this.source = source;
-        this.surroundings = new Loader.Surroundings(port, clock, wake);
+        this.others = others;
+        this.surroundings = surroundings;
+    }
+
+    private static JobRun refuse(
+            JobOrder.Task task, JobProgress from, JobRun.Surroundings surroundings)
+            throws IOException {
+        throw new IOException("this node runs only restores");
     }
 
     @Override
@@ -138,7 +155,7 @@ public final class ArchiveWorker implements JobWorker {
             return 0;
         }
         if (turn != null && !jobs.contains(turn.job())) {
-            turn = null;
+            endTurn();
         }
         Assigned job = turn != null ? turn.job() : next().orElse(null);
         long waitNanos = job == null ? IDLE_NANOS : turn != null ? 0 : job.dueNanos - nowNanos();
@@ -159,10 +176,10 @@ public final class ArchiveWorker implements JobWorker {
     private long attempt(Assigned job) {
         try {
             if (turn == null) {
-                turn = new Turn(job, loaderOf(job), nowNanos());
+                turn = new Turn(job, runOf(job), nowNanos());
             }
             return advance(turn);
-        } catch (ItemSource.ItemsLostException e) {
+        } catch (JobFailedException e) {
             job.tell(State.FAILED, job.report.progress(), reasonOf(e));
         } catch (RuntimeException e) {
             // The job would move to the next node, and stop that one too.
@@ -172,40 +189,39 @@ public final class ArchiveWorker implements JobWorker {
             job.retryNanos = Math.clamp(job.retryNanos * 3 / 2, RETRY_NANOS_MIN, RETRY_NANOS_MAX);
             job.dueNanos = nowNanos() + job.retryNanos;
         }
-        turn = null;
+        endTurn();
         return 0;
     }
 
-    private Loader loaderOf(Assigned job) throws IOException {
+    private void endTurn() {
+        if (turn != null) {
+            turn.run().close();
+            turn = null;
+        }
+    }
+
+    private JobRun runOf(Assigned job) throws IOException {
         JobProgress from = job.report.progress();
-        KeyRange rest =
-                from.after().map(key -> new KeyRange(key.next(), null)).orElse(KeyRange.ALL);
-        return switch (job.order.task()) {
-            case JobOrder.Load load ->
-                    new Loader(surroundings, load.target(), source.open(load.source(), rest), from);
-        };
+        if (job.order.task() instanceof JobOrder.Load(TableMoment moment, TableId target)) {
+            ItemSource.Cursor cursor = source.open(moment, CursorFeed.rest(from));
+            return new Loader(surroundings, target, new CursorFeed(cursor, from));
+        }
+        return others.open(job.order.task(), from, surroundings);
     }
 
     private long advance(Turn present) throws IOException {
         Assigned job = present.job();
-        Loader loader = present.loader();
+        JobRun run = present.run();
         boolean isOver = nowNanos() - present.beganNanos() >= TURN_NANOS && isAnotherDue(job);
-        long waitNanos = loader.step(!isOver);
-        if (!loader.progress().equals(job.report.progress())) {
+        long waitNanos = run.step(!isOver);
+        if (!run.progress().equals(job.report.progress())) {
             job.retryNanos = 0;
         }
-        switch (loader.lastOutcome()) {
-            case LoadPort.Rejected(String reason) ->
-                    job.tell(State.FAILED, loader.progress(), reason);
-            case LoadPort.Deferred(String reason) ->
-                    job.tell(State.WAITING, loader.progress(), reason);
-            case LoadPort.Loaded _ ->
-                    job.tell(loader.isDone() ? State.DONE : State.RUNNING, loader.progress(), "");
-        }
+        job.tell(run.state(), run.progress(), run.reason());
         if (job.hasEnded()
-                || (isOver && (loader.isDrained() || job.report.state() == State.WAITING))) {
+                || (isOver && (run.isDrained() || job.report.state() == State.WAITING))) {
             job.dueNanos = nowNanos();
-            turn = null;
+            endTurn();
             return 0;
         }
         return waitNanos;

@@ -24,11 +24,11 @@ public interface ItemSource {
     }
 
     /** The items will never be readable. */
-    final class ItemsLostException extends IOException {
+    final class ItemsLostException extends JobFailedException {
         private static final long serialVersionUID = 1L;
 
         public ItemsLostException(IOException cause) {
-            super(cause.getMessage(), cause);
+            super(cause);
         }
     }
 

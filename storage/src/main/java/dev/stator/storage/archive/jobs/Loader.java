@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.jobs;
 
+import dev.stator.core.jobs.JobWorker.State;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.jobs.LoadPort.Outcome;
@@ -10,13 +11,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the items of a cursor into a table, in batches. It retries a batch until it is loaded, and
+ * Writes the rows of a feed into a table, in batches. It retries a batch until it is loaded, and
  * its progress covers only batches that have no unloaded one before them.
  *
  * <p>The loader yields to clients. A slow batch halves the batches in flight, and a deferred one
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread owns it; only outcomes arrive from others.
  */
-final class Loader {
+public final class Loader implements JobRun {
     static final int BATCH_ITEMS_MAX = 128;
 
     /** A batch ends with the item that reaches this size. */
@@ -44,13 +43,19 @@ final class Loader {
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /**
-     * What a loader needs of its surroundings.
-     *
-     * @param clock monotonic nanoseconds; any thread may read it
-     * @param wake makes the next step due; any thread may call it
-     */
-    record Surroundings(LoadPort port, LongSupplier clock, Runnable wake) {}
+    /** Yields the rows to load. */
+    public interface Feed extends AutoCloseable {
+        /** Returns the next row; null at the end, and after a bounded piece of work without one. */
+        @Nullable Row next() throws IOException;
+
+        boolean hasEnded();
+
+        /** Returns the checkpoint that is reached once all rows so far are loaded. */
+        JobProgress progress();
+
+        @Override
+        default void close() {}
+    }
 
     private record Answer(Outcome outcome, long tookNanos) {}
 
@@ -65,67 +70,80 @@ final class Loader {
     }
 
     private static final class Batch {
-        final List<Row> rows = new ArrayList<>();
-        long sizeBytes;
+        final List<Row> rows;
+        final JobProgress reached;
         boolean isLoaded;
 
         /** Null unless the batch is in flight. */
         @Nullable Attempt attempt;
+
+        Batch(List<Row> rows, JobProgress reached) {
+            this.rows = rows;
+            this.reached = reached;
+            this.isLoaded = rows.isEmpty();
+        }
     }
 
     private final Surroundings surroundings;
     private final TableId table;
-    private final ItemSource.Cursor cursor;
+    private final Feed feed;
     private final Deque<Batch> batches = new ArrayDeque<>();
     private JobProgress progress;
-    private boolean hasReadAll;
     private int inFlightMax = 1;
     private long pauseNanos;
     private long pausedUntilNanos;
+
+    /** The latest outcome, or the first rejection. */
     private Outcome lastOutcome = new LoadPort.Loaded();
 
-    Loader(Surroundings surroundings, TableId table, ItemSource.Cursor cursor, JobProgress from) {
+    public Loader(Surroundings surroundings, TableId table, Feed feed) {
         this.surroundings = surroundings;
         this.table = table;
-        this.cursor = cursor;
-        this.progress = from;
+        this.feed = feed;
+        this.progress = feed.progress();
         this.pausedUntilNanos = surroundings.clock().getAsLong();
     }
 
-    JobProgress progress() {
+    @Override
+    public JobProgress progress() {
         return progress;
     }
 
-    /** Returns the latest outcome, or the first rejection. */
-    Outcome lastOutcome() {
-        return lastOutcome;
+    @Override
+    public State state() {
+        return switch (lastOutcome) {
+            case LoadPort.Rejected _ -> State.FAILED;
+            case LoadPort.Deferred _ -> State.WAITING;
+            case LoadPort.Loaded _ -> feed.hasEnded() && isDrained() ? State.DONE : State.RUNNING;
+        };
     }
 
-    /** Returns whether all that was read is loaded. */
-    boolean isDrained() {
+    @Override
+    public String reason() {
+        return switch (lastOutcome) {
+            case LoadPort.Rejected(String reason) -> reason;
+            case LoadPort.Deferred(String reason) -> reason;
+            case LoadPort.Loaded _ -> "";
+        };
+    }
+
+    @Override
+    public boolean isDrained() {
         return batches.isEmpty();
     }
 
-    boolean isDone() {
-        return hasReadAll && isDrained();
+    @Override
+    public void close() {
+        feed.close();
     }
 
-    /**
-     * Takes the outcomes that have arrived, and sends one batch at most.
-     *
-     * @param mayRead false to finish only the batches that were read
-     * @return the nanoseconds until the next step is due, unless an outcome arrives
-     */
-    long step(boolean mayRead) throws IOException {
+    /** Takes the outcomes that have arrived, and sends one batch at most. */
+    @Override
+    public long step(boolean mayRead) throws IOException {
         long nowNanos = surroundings.clock().getAsLong();
         batches.forEach(batch -> takeOutcome(batch, nowNanos));
         while (!batches.isEmpty() && batches.getFirst().isLoaded) {
-            Batch loaded = batches.removeFirst();
-            progress =
-                    new JobProgress(
-                            Optional.of(loaded.rows.getLast().key()),
-                            progress.items() + loaded.rows.size(),
-                            progress.sizeBytes() + loaded.sizeBytes);
+            progress = batches.removeFirst().reached;
         }
         if (pausedUntilNanos - nowNanos > 0) {
             return pausedUntilNanos - nowNanos;
@@ -138,13 +156,15 @@ final class Loader {
                         .filter(batch -> !batch.isLoaded && batch.attempt == null)
                         .findFirst()
                         .orElse(null);
-        if (next == null && mayRead && !hasReadAll && batches.size() < BATCHES_MAX) {
+        if (next == null && mayRead && !feed.hasEnded() && batches.size() < BATCHES_MAX) {
             next = read();
         }
         if (next == null) {
             return PAUSE_NANOS_MAX;
         }
-        send(next);
+        if (!next.isLoaded) {
+            send(next);
+        }
         return 0;
     }
 
@@ -182,22 +202,17 @@ final class Loader {
                         BATCHES_MAX);
     }
 
-    private @Nullable Batch read() throws IOException {
-        Batch batch = new Batch();
-        while (!hasReadAll
-                && batch.rows.size() < BATCH_ITEMS_MAX
-                && batch.sizeBytes < BATCH_BYTES) {
-            ItemSource.Entry entry = cursor.next();
-            if (entry == null) {
-                hasReadAll = true;
-            } else {
-                batch.rows.add(new Row(entry.key(), entry.item().item()));
-                batch.sizeBytes += entry.item().sizeBytes();
+    private Batch read() throws IOException {
+        List<Row> rows = new ArrayList<>();
+        long endBytes = feed.progress().sizeBytes() + BATCH_BYTES;
+        while (rows.size() < BATCH_ITEMS_MAX && feed.progress().sizeBytes() < endBytes) {
+            Row row = feed.next();
+            if (row == null) {
+                break;
             }
+            rows.add(row);
         }
-        if (batch.rows.isEmpty()) {
-            return null;
-        }
+        Batch batch = new Batch(rows, feed.progress());
         batches.add(batch);
         return batch;
     }

@@ -1,0 +1,93 @@
+package dev.stator.core.autoadmin.jobs;
+
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.wire.Job;
+import dev.stator.model.table.TableId;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.OptionalLong;
+
+/** Lets the jobs of one kind wait until the cluster's archive has reached their moments. */
+public final class Settling {
+    /**
+     * A job that has read nothing waits until the source's window has reached its moment: the
+     * manifest may lack a new table, or the last entries of a deleted one. When the archive has
+     * worked for so long, the job goes to the worker all the same, whose reader tells whether the
+     * moment can still come.
+     */
+    static final long SETTLING_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    /**
+     * The demands for uploads are spaced by this part of the time that the youngest waiting job has
+     * waited.
+     */
+    private static final int DEMAND_SPACING = 10;
+
+    private final AdminContext context;
+    private final ArchiveAdmin archive;
+
+    private long workingSinceMillis;
+    private long demandedMillis;
+
+    public Settling(AdminContext context, ArchiveAdmin archive) {
+        this.context = context;
+        this.archive = archive;
+        this.workingSinceMillis = context.wallMillis();
+    }
+
+    /** Returns why the job cannot read the table at this moment yet. */
+    public Optional<String> obstacle(Job job, TableId source, long atMicros) {
+        if (!archive.isAvailable()) {
+            return Optional.of("this node's configuration lacks the key 'archive'");
+        }
+        if (archive.epoch().isEmpty()) {
+            return Optional.of("the archive is not open yet");
+        }
+        long waitedMillis =
+                context.wallMillis() - Math.max(job.startedMillis(), workingSinceMillis);
+        boolean waits =
+                job.progress().after().isEmpty()
+                        && waitedMillis < SETTLING_MILLIS
+                        && !hasReached(source, atMicros);
+        return waits
+                ? Optional.of(outage().orElse("the archive has not reached the moment yet"))
+                : Optional.empty();
+    }
+
+    /** Returns the error that keeps some node's entries from the archive. */
+    private Optional<String> outage() {
+        return context.records().nodes().nodes().stream()
+                .flatMap(node -> archive.obstacleOf(node.node()).stream())
+                .findFirst();
+    }
+
+    public boolean hasReached(TableId source, long atMicros) {
+        return archive.window(source)
+                .filter(window -> window.latestMicros() >= atMicros)
+                .isPresent();
+    }
+
+    /**
+     * Notes outages, and asks for uploads.
+     *
+     * @param startedMillis the beginnings of the jobs whose moments the archive has not reached
+     */
+    public void tick(LongStream startedMillis) {
+        OptionalLong youngestMillis = startedMillis.max();
+        if (youngestMillis.isEmpty()) {
+            return;
+        }
+        long nowMillis = context.wallMillis();
+        if (archive.epoch().isEmpty() || outage().isPresent()) {
+            workingSinceMillis = nowMillis;
+        }
+        if (context.host().settlesAtOnce()
+                && Math.abs(nowMillis - demandedMillis)
+                        >= (nowMillis - youngestMillis.getAsLong()) / DEMAND_SPACING) {
+            demandedMillis = nowMillis;
+            archive.settle(0, () -> {});
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.stator.storage.archive.jobs;
+
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.LoadPort;
+import java.io.IOException;
+import java.util.function.LongSupplier;
+
+/**
+ * The work on one job during one turn, from a checkpoint on. The worker's thread owns it. After an
+ * exception it is only closed.
+ */
+public interface JobRun extends AutoCloseable {
+    /**
+     * What a run needs of its surroundings.
+     *
+     * @param clock monotonic nanoseconds; any thread may read it
+     * @param wake makes the next step due; any thread may call it
+     */
+    record Surroundings(LoadPort port, LongSupplier clock, Runnable wake) {}
+
+    /** Begins runs. */
+    interface Opener {
+        /**
+         * @throws IOException as {@link JobRun#step} does
+         */
+        JobRun open(JobOrder.Task task, JobProgress from, Surroundings surroundings)
+                throws IOException;
+    }
+
+    /**
+     * Does a bounded piece of work.
+     *
+     * @param mayRead false if the turn is over: the run then works towards {@link #isDrained}
+     * @return the nanoseconds until the next step is due, unless the run wakes the worker
+     * @throws IOException if the job must wait; a {@link JobFailedException} if it can never be
+     *     done
+     */
+    long step(boolean mayRead) throws IOException;
+
+    /** Returns the latest checkpoint. */
+    JobProgress progress();
+
+    JobWorker.State state();
+
+    /** Returns why the job waits or has failed; otherwise nothing. */
+    String reason();
+
+    /** Returns whether no work is lost if the run ends now. */
+    boolean isDrained();
+
+    @Override
+    default void close() {}
+}
