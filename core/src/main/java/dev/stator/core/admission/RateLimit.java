@@ -38,14 +38,11 @@ public record RateLimit(long unitsPerSecond, int burstSeconds, Limit cause) {
         }
         long warm = throughput.warm().units(access);
         long quota = throttling.setting().quotasOf(table.accountId()).table().units(access);
-        Long maximum =
-                access == Access.READ
-                        ? throughput.limits().readUnits()
-                        : throughput.limits().writeUnits();
-        // Warm throughput and quota are ceilings. A burst would lift them for minutes.
+        Long maximum = throughput.limits().units(access);
         if (maximum != null && maximum <= Math.min(warm, quota)) {
             return new RateLimit(maximum, burstSeconds, Limit.MAX_ON_DEMAND);
         }
+        // Warm throughput and quota are ceilings. A burst would lift them for minutes.
         return quota <= warm
                 ? new RateLimit(quota, 0, Limit.ACCOUNT)
                 : new RateLimit(warm, 0, Limit.KEY_RANGE);

@@ -1,6 +1,8 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.autoadmin.jobs.Restores;
+import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
+import dev.stator.core.autoadmin.throttling.ThrottlingAdmin;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
@@ -62,6 +64,7 @@ final class Tenure {
     private final ArchiveAdmin archive;
     private final JobAdmin jobs;
     private final RecoveryAdmin recovery;
+    private final ThrottlingAdmin throttling;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
 
@@ -79,6 +82,7 @@ final class Tenure {
         nodes = new NodeAdmin(context, splits, archive, surroundings.founders());
         jobs = new JobAdmin(context, archive, List.of(new Restores(context, archive)));
         recovery = new RecoveryAdmin(context, archive, tables);
+        throttling = new ThrottlingAdmin(context);
         reconciler = new Reconciler(context);
         endedGroups = new EndedGroupsFeed(context);
         reconciler.reload();
@@ -106,6 +110,7 @@ final class Tenure {
         @Override
         public void nodesChanged(NodeList list) {
             nodes.nodesChanged(list);
+            throttling.publish();
         }
     }
 
@@ -138,6 +143,7 @@ final class Tenure {
         tables.advance();
         nodes.raiseLevelIfOffered();
         streams.advance();
+        throttling.tick();
         context.usage().tick();
         archive.tick();
         splits.advance();
@@ -163,6 +169,7 @@ final class Tenure {
             case AdminRequest.ListStreams list -> streams.list(list, reply);
             case AdminRequest.AboutStreamResource about -> streams.request(about, reply);
             case AdminRequest.DescribeArchive describe -> archive.describe(describe, reply);
+            case AdminRequest.AboutThrottling about -> throttling.request(about, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
             case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
             case AdminRequest.AboutJobs about -> jobs.request(about, reply);
@@ -176,6 +183,7 @@ final class Tenure {
             case PartitionAnswer(long callId, var response) ->
                     context.partition().answered(callId, response);
             case UsageTold answer -> context.usage().told(from, answer);
+            case PeaksSeen seen -> throttling.seen(seen);
             case SpoolReported told -> archive.reported(from, told);
             case TablesTaken answer -> {
                 context.feed().taken(from, answer);

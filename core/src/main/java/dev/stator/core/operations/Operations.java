@@ -1,5 +1,7 @@
 package dev.stator.core.operations;
 
+import dev.stator.core.operations.nodes.ConfigureThrottlingOperation;
+import dev.stator.core.operations.api.ConfigureThrottlingRequest;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
@@ -128,6 +130,8 @@ public final class Operations {
             case ListPartitionsRequest list -> NodeOperations.list(list, context);
             case ListScrubsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);
+            case ConfigureThrottlingRequest configure ->
+                    ConfigureThrottlingOperation.start(configure, context);
             case DescribeArchiveRequest describe -> NodeOperations.describe(describe, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);
             case DrainNodeRequest drain -> NodeOperations.drain(drain, context);

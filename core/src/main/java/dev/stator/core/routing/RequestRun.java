@@ -1,5 +1,6 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.wire.Quotas;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
@@ -91,6 +92,11 @@ final class RequestRun implements OperationContext {
     @Override
     public String accountId() {
         return arrival.caller().accountId();
+    }
+
+    @Override
+    public Quotas quotas() {
+        return core.throttling().setting().quotasOf(accountId());
     }
 
     @Override

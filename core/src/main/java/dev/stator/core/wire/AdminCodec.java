@@ -176,6 +176,7 @@ final class AdminCodec {
             case AdminRequest.AboutNodes about -> write(writer, about);
             case AdminRequest.AboutRecovery about -> RecoveryCodec.write(writer, about);
             case AdminRequest.AboutJobs about -> RecoveryCodec.write(writer, about);
+            case AdminRequest.AboutThrottling about -> ThrottlingCodec.write(writer, about);
             case AdminRequest.AboutStreamResource about -> write(writer, about);
             case AdminRequest.ListTables(var accountId, var startAfter, int limit) -> {
                 writer.writeByte(LIST_TABLES);
@@ -313,6 +314,7 @@ final class AdminCodec {
             case DESCRIBE_REPLICAS ->
                     new AdminRequest.DescribeReplicas(
                             Fields.readList(reader, 1, Fields::readGroup));
+            case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readRequest(reader);
             case NOTE_EVENT -> new AdminRequest.NoteEvent(reader.readString());
             default -> throw Fields.unknown("kind of admin request", kind);
         };
@@ -511,6 +513,7 @@ final class AdminCodec {
             }
             case AdminResponse.Recovery recovery -> RecoveryCodec.write(writer, recovery);
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
+            case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
             case AdminResponse.Nodes(var nodes) -> writeNodes(writer, nodes);
             case AdminResponse.Groups(var groups, boolean more) -> {
                 writer.writeByte(GROUPS);
@@ -615,6 +618,7 @@ final class AdminCodec {
                             reader.readBoolean());
             case RecoveryCodec.RECOVERY -> RecoveryCodec.readRecovery(reader);
             case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
+            case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readResponse(reader);
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));
             case NOT_LEADER ->
                     new AdminResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));

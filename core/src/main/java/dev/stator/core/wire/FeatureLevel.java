@@ -130,6 +130,10 @@ public final class FeatureLevel {
             new ApiError.ContinuousBackupsUnavailable(
                     "Backups are not available before all nodes of the cluster run a version of Stator that has them");
 
+    public static final ApiError NO_THROTTLING_YET =
+            new ApiError.Validation(
+                    "Throttling is not available before all nodes of the cluster run a version of Stator that has it");
+
     public static final ApiError NO_REPLACEMENT_YET =
             new ApiError.Validation(
                     "Nodes cannot be replaced before all nodes of the cluster run a version of Stator"
@@ -205,6 +209,7 @@ public final class FeatureLevel {
             case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
             case AdminRequest.AboutRecovery _, AdminRequest.AboutJobs _ ->
                     new AdminResponse.Failed(NO_RESTORES_YET);
+            case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);

@@ -66,6 +66,8 @@ final class MessageLevels {
                     SplitMessage.HostChild _ ->
                     SPLITS;
             case Message.OrderSpool _, Message.SpoolReported _ -> FeatureLevel.ARCHIVE;
+            case ThrottlingMessage.PushThrottling _, ThrottlingMessage.PeaksSeen _ ->
+                    FeatureLevel.THROTTLING;
             case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };
@@ -236,6 +238,8 @@ final class MessageLevels {
                     AdminRequest.ListJobs _,
                     AdminRequest.CancelJob _ ->
                     FeatureLevel.RESTORES;
+            case AdminRequest.DescribeThrottling _, AdminRequest.ChangeThrottling _ ->
+                    FeatureLevel.THROTTLING;
             case AdminRequest.ListPartitions _ -> SPLITS;
             case AdminRequest.DescribeStreamShards _ -> PARTITIONS_APART;
             case AdminRequest.ListStreamTags _,
@@ -283,6 +287,7 @@ final class MessageLevels {
                     NODES_JOIN;
             case AdminResponse.Partitions _ -> SPLITS;
             case AdminResponse.Recovery _, AdminResponse.Jobs _ -> FeatureLevel.RESTORES;
+            case AdminResponse.ThrottlingInForce _ -> FeatureLevel.THROTTLING;
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;

@@ -1,9 +1,12 @@
 package dev.stator.core.wire;
 
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.Bytes;
 import dev.stator.model.table.ProvisionedThroughput;
 import java.util.Collections;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
@@ -24,7 +27,7 @@ public record ThrottlingSetting(
         int burstSeconds,
         int doublingSeconds,
         Quotas quotas,
-        SortedMap<String, Quotas> accountQuotas) {
+        SequencedMap<String, Quotas> accountQuotas) {
     /** The values of the service. */
     public static final ThrottlingSetting DEFAULT =
             new ThrottlingSetting(
@@ -36,8 +39,30 @@ public record ThrottlingSetting(
                     Quotas.DEFAULT,
                     new TreeMap<>());
 
+    private static final int FORM = 1;
+
     public ThrottlingSetting {
         accountQuotas = Collections.unmodifiableSortedMap(new TreeMap<>(accountQuotas));
+    }
+
+    /** Returns the form in which the system group stores it. */
+    public Bytes encode() {
+        BinaryWriter out = new BinaryWriter();
+        out.writeByte(FORM);
+        ThrottlingCodec.write(out, this);
+        return out.toBytes();
+    }
+
+    /** Reads what {@link #encode} wrote. */
+    public static ThrottlingSetting decode(Bytes bytes) {
+        BinaryReader in = new BinaryReader(bytes);
+        int form = in.readByte();
+        if (form != FORM) {
+            throw Fields.unknown("form of the setting of throttling", form);
+        }
+        ThrottlingSetting setting = ThrottlingCodec.readSetting(in);
+        in.expectEnd();
+        return setting;
     }
 
     public Quotas quotasOf(String accountId) {

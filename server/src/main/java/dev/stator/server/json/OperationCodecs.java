@@ -1,5 +1,6 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.api.ThrottlingResponse;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ArchiveResponse;
@@ -88,6 +89,11 @@ final class OperationCodecs {
                 ArchiveCodec::read,
                 ArchiveResponse.class,
                 ArchiveCodec::write);
+        add(
+                Operation.CONFIGURE_THROTTLING,
+                ThrottlingCodec::read,
+                ThrottlingResponse.class,
+                ThrottlingCodec::write);
         add(Operation.DRAIN_NODE, NodesCodec::readDrain, NodesResponse.class, NodesCodec::write);
         add(Operation.REMOVE_NODE, NodesCodec::readRemove, NodesResponse.class, NodesCodec::write);
         add(

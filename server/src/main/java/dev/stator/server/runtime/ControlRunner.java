@@ -1,5 +1,7 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
@@ -68,6 +70,7 @@ public final class ControlRunner implements EventLoop.Owner {
                         transport::send,
                         new Host(
                                 plan.news(),
+                                plan.throttling(),
                                 usage,
                                 changes,
                                 replicas,
@@ -88,6 +91,7 @@ public final class ControlRunner implements EventLoop.Owner {
 
     private record Host(
             ClusterNews news,
+            KnownThrottling throttling,
             UsageGauge gauge,
             GroupChanges changes,
             OwnReplicas replicas,
@@ -114,6 +118,16 @@ public final class ControlRunner implements EventLoop.Owner {
         @Override
         public void keyNamed(TableDescriptor table) {
             ControlRunner.keyNamed(table);
+        }
+
+        @Override
+        public ThrottlingMode configuredThrottling() {
+            return throttling.configured();
+        }
+
+        @Override
+        public void throttlingKnown(ThrottlingSetting setting) {
+            throttling.take(setting);
         }
 
         @Override

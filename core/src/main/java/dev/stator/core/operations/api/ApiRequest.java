@@ -42,6 +42,7 @@ public sealed interface ApiRequest
                 ListScrubsRequest,
                 ListEventsRequest,
                 DescribeArchiveRequest,
+                ConfigureThrottlingRequest,
                 DrainNodeRequest,
                 RemoveNodeRequest,
                 ReplaceNodeRequest,
