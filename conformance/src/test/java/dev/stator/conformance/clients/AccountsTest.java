@@ -202,6 +202,7 @@ class AccountsTest {
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'
                     ReplaceNode    | {"NodeName":"x"}              | no node 'x'
+                    RestoreCluster | {"From":"s3://x"}             | neither a directory nor
                     ListJobs       | {}                            | "Jobs":[
                     CancelJob      | {"Job":987}                   | no job 987
                     RestoreArchivedTable | {"TableName":"abc","TargetTableName":"def","RestoreDateTime":1} | not found: abc

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin;
 
+import dev.stator.core.autoadmin.disaster.DisasterAdmin;
 import dev.stator.core.autoadmin.jobs.Restores;
 import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
 import dev.stator.core.autoadmin.throttling.ThrottlingAdmin;
@@ -65,6 +66,7 @@ final class Tenure {
     private final JobAdmin jobs;
     private final RecoveryAdmin recovery;
     private final ThrottlingAdmin throttling;
+    private final DisasterAdmin disaster;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
 
@@ -81,6 +83,7 @@ final class Tenure {
         relocation = new Relocation(context, splits.findings());
         nodes = new NodeAdmin(context, splits, archive, surroundings.founders());
         jobs = new JobAdmin(context, archive, List.of(new Restores(context, archive)));
+        disaster = new DisasterAdmin(context, tables);
         recovery = new RecoveryAdmin(context, archive, tables);
         throttling = new ThrottlingAdmin(context);
         reconciler = new Reconciler(context);
@@ -172,6 +175,7 @@ final class Tenure {
             case AdminRequest.AboutThrottling about -> throttling.request(about, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
             case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
+            case AdminRequest.RestoreCluster restore -> disaster.request(restore, reply);
             case AdminRequest.AboutJobs about -> jobs.request(about, reply);
         }
     }

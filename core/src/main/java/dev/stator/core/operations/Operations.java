@@ -2,6 +2,7 @@ package dev.stator.core.operations;
 
 import dev.stator.core.operations.nodes.ConfigureThrottlingOperation;
 import dev.stator.core.operations.api.ConfigureThrottlingRequest;
+import dev.stator.core.operations.api.RestoreClusterRequest;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
@@ -161,6 +162,7 @@ public final class Operations {
             case UpdateContinuousBackupsRequest update -> ContinuousBackups.update(update, context);
             case RestoreTableToPointInTimeRequest restore ->
                     RestoreOperations.restore(restore, context);
+            case RestoreClusterRequest restore -> RestoreOperations.restore(restore, context);
             case RestoreArchivedTableRequest restore -> RestoreOperations.restore(restore, context);
             case ListJobsRequest _ -> JobOperations.list(context);
             case CancelJobRequest cancel -> JobOperations.cancel(cancel, context);

@@ -175,6 +175,7 @@ final class AdminCodec {
             }
             case AdminRequest.AboutNodes about -> write(writer, about);
             case AdminRequest.AboutRecovery about -> RecoveryCodec.write(writer, about);
+            case AdminRequest.RestoreCluster restore -> ClusterRestoreCodec.write(writer, restore);
             case AdminRequest.AboutJobs about -> RecoveryCodec.write(writer, about);
             case AdminRequest.AboutThrottling about -> ThrottlingCodec.write(writer, about);
             case AdminRequest.AboutStreamResource about -> write(writer, about);
@@ -287,6 +288,7 @@ final class AdminCodec {
                     DESCRIBE_STREAM_POLICY,
                     CHANGE_STREAM_POLICY ->
                     readAboutStreamResource(kind, reader);
+            case ClusterRestoreCodec.REQUEST -> ClusterRestoreCodec.readRequest(reader);
             default ->
                     RecoveryCodec.isRequest(kind)
                             ? RecoveryCodec.readRequest(kind, reader)
@@ -512,6 +514,7 @@ final class AdminCodec {
                 writer.writeBoolean(more);
             }
             case AdminResponse.Recovery recovery -> RecoveryCodec.write(writer, recovery);
+            case AdminResponse.ClusterPlan plan -> ClusterRestoreCodec.write(writer, plan);
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
             case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
             case AdminResponse.Nodes(var nodes) -> writeNodes(writer, nodes);
@@ -617,6 +620,7 @@ final class AdminCodec {
                             Fields.readList(reader, 2, StreamFields::readName),
                             reader.readBoolean());
             case RecoveryCodec.RECOVERY -> RecoveryCodec.readRecovery(reader);
+            case ClusterRestoreCodec.RESPONSE -> ClusterRestoreCodec.readResponse(reader);
             case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
             case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readResponse(reader);
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));

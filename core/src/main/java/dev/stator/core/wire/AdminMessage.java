@@ -180,6 +180,19 @@ public sealed interface AdminMessage extends Message {
                 String accountId, String tableName, String targetName, long atMillis)
                 implements AboutRecovery {}
 
+        /**
+         * Asks for the plan of an old cluster's archive.
+         *
+         * @param first the number of the page's first entry
+         * @param begin the keys of the entries that are to be restored now
+         */
+        record RestoreCluster(ClusterRestore.Query query, int first, List<String> begin)
+                implements AdminRequest {
+            public RestoreCluster {
+                begin = List.copyOf(begin);
+            }
+        }
+
         /** A request about jobs. Its answer lists them. */
         sealed interface AboutJobs extends AdminRequest {}
 
@@ -366,6 +379,8 @@ public sealed interface AdminMessage extends Message {
                 implements AdminResponse {
             public static final Recovery DISABLED = new Recovery(0, 0, 0);
         }
+
+        record ClusterPlan(ClusterRestore.Answer answer) implements AdminResponse {}
 
         /** The unfinished jobs and those that have ended lately, the oldest first. */
         record Jobs(List<Job> jobs) implements AdminResponse {

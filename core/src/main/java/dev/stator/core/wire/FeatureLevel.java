@@ -207,7 +207,9 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
             case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
             case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
-            case AdminRequest.AboutRecovery _, AdminRequest.AboutJobs _ ->
+            case AdminRequest.AboutRecovery _,
+                    AdminRequest.RestoreCluster _,
+                    AdminRequest.AboutJobs _ ->
                     new AdminResponse.Failed(NO_RESTORES_YET);
             case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);

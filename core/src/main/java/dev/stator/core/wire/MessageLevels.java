@@ -235,6 +235,7 @@ final class MessageLevels {
                     AdminRequest.ChangeRecovery _,
                     AdminRequest.RestoreTable _,
                     AdminRequest.RestoreArchivedTable _,
+                    AdminRequest.RestoreCluster _,
                     AdminRequest.ListJobs _,
                     AdminRequest.CancelJob _ ->
                     FeatureLevel.RESTORES;
@@ -286,7 +287,8 @@ final class MessageLevels {
             case AdminResponse.NodeAdded _, AdminResponse.Groups _, AdminResponse.Events _ ->
                     NODES_JOIN;
             case AdminResponse.Partitions _ -> SPLITS;
-            case AdminResponse.Recovery _, AdminResponse.Jobs _ -> FeatureLevel.RESTORES;
+            case AdminResponse.Recovery _, AdminResponse.ClusterPlan _, AdminResponse.Jobs _ ->
+                    FeatureLevel.RESTORES;
             case AdminResponse.ThrottlingInForce _ -> FeatureLevel.THROTTLING;
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;

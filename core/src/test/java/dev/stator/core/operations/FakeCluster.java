@@ -518,7 +518,9 @@ final class FakeCluster {
                 case AdminRequest.DeleteTable(String account, String name) -> delete(name);
                 case AdminRequest.AboutStreamResource _, AdminRequest.AboutThrottling _ ->
                         FeatureLevel.answerOfOlder(request);
-                case AdminRequest.AboutRecovery _, AdminRequest.AboutJobs _ ->
+                case AdminRequest.AboutRecovery _,
+                        AdminRequest.RestoreCluster _,
+                        AdminRequest.AboutJobs _ ->
                         FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ ->
                         new AdminResponse.Nodes(List.of());

@@ -35,7 +35,7 @@ class FeatureLevelTest {
                     "CountReplicas DescribeReplicas NoteEvent ReplicaCounts AdminResponse.Replicas"
                             + " DigestWanted DigestFound NoDigest HealWanted HealEnded FindEntries DescribeScrubs AdminResponse.Scrubs"
                             + " OrderSpool SpoolReported DescribeArchive AdminResponse.Archive"
-                            + " Change.Load DescribeRecovery ChangeRecovery RestoreTable RestoreArchivedTable ListJobs CancelJob AdminResponse.Recovery AdminResponse.Jobs"
+                            + " Change.Load DescribeRecovery ChangeRecovery RestoreTable RestoreArchivedTable RestoreCluster ClusterPlan ListJobs CancelJob AdminResponse.Recovery AdminResponse.Jobs"
                             + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 

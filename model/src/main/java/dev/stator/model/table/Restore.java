@@ -1,5 +1,6 @@
 package dev.stator.model.table;
 
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,6 +20,9 @@ public record Restore(
     /** The objects of a bucket have the items. There is no source and no moment. */
     public record Import() implements Origin {}
 
+    /** The archive of another cluster has the source at the moment. */
+    public record OldCluster(OldEpoch old) implements Origin {}
+
     /** A restore from the cluster's own archive. */
     public Restore(TableId source, String sourceName, long atMillis, Phase phase) {
         this(source, sourceName, atMillis, phase, new PointInTime());
@@ -27,6 +31,11 @@ public record Restore(
     /** Returns the restore with which the table of an import begins. */
     public static Restore ofImport() {
         return new Restore(TableId.NONE, "", 0, Phase.LOADING, new Import());
+    }
+
+    /** Returns the archive that has the source, unless that is the cluster's own. */
+    public Optional<OldEpoch> old() {
+        return origin instanceof OldCluster(OldEpoch old) ? Optional.of(old) : Optional.empty();
     }
 
     public boolean isImport() {

@@ -352,11 +352,15 @@ public final class TableDescriptorCodec {
     private static FieldWriter writeOrigin(FieldWriter restore, Restore.Origin origin) {
         return switch (origin) {
             case Restore.PointInTime _ -> restore;
+            case Restore.OldCluster(OldEpoch old) -> restore.record("OldCluster", old.write());
             case Restore.Import _ -> restore.record("Import", new FieldWriter());
         };
     }
 
     private static Restore.Origin readOrigin(FieldReader restore) {
+        if (restore.has("OldCluster")) {
+            return new Restore.OldCluster(OldEpoch.read(restore.record("OldCluster")));
+        }
         if (restore.has("Import")) {
             return new Restore.Import();
         }

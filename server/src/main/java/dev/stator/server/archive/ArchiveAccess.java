@@ -1,5 +1,6 @@
 package dev.stator.server.archive;
 
+import dev.stator.storage.archive.old.Place;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.util.OptionalLong;
@@ -14,6 +15,7 @@ import java.util.UUID;
  * @param settleLagMillis how far a leader's settled time stays behind its clock
  * @param spoolBytesMax of each node; empty to follow the free disk
  * @param sizeBytesMax beyond which the archivist shortens windows; {@link Long#MAX_VALUE} for none
+ * @param oldPlaces opens the archives of other clusters
  */
 public record ArchiveAccess(
         UUID cluster,
@@ -24,4 +26,5 @@ public record ArchiveAccess(
         long uploadPeriodMillis,
         long settleLagMillis,
         OptionalLong spoolBytesMax,
-        long sizeBytesMax) {}
+        long sizeBytesMax,
+        Place.Opener oldPlaces) {}

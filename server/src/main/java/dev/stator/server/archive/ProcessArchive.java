@@ -134,7 +134,8 @@ public final class ProcessArchive {
                         UPLOAD_PROPERTY, isEmbedded ? EMBEDDED_UPLOAD_MILLIS : NODE_UPLOAD_MILLIS),
                 Long.getLong(SETTLE_PROPERTY, isEmbedded ? 0 : NODE_SETTLE_MILLIS),
                 bytes(settings.spoolMib()),
-                sizeBytesMax);
+                sizeBytesMax,
+                new OldPlaces(settings.endpoint(), seal));
     }
 
     /** Returns the requests of this process. */

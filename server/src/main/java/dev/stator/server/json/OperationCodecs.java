@@ -1,6 +1,7 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.ThrottlingResponse;
+import dev.stator.core.operations.api.RestoreClusterResponse;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ArchiveResponse;
@@ -231,6 +232,11 @@ final class OperationCodecs {
                 RestoreCodec::readArchived,
                 RestoreTableResponse.class,
                 RestoreCodec::write);
+        add(
+                Operation.RESTORE_CLUSTER,
+                ClusterRestoreCodec::read,
+                RestoreClusterResponse.class,
+                ClusterRestoreCodec::write);
         add(Operation.LIST_JOBS, JobsCodec::readList, JobsResponse.class, JobsCodec::write);
         add(Operation.CANCEL_JOB, JobsCodec::readCancel, JobsResponse.class, JobsCodec::write);
     }

@@ -2,6 +2,7 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
@@ -76,6 +77,7 @@ public final class ControlRunner implements EventLoop.Owner {
                                 replicas,
                                 plan.shardsOfEachTable(),
                                 jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
+                                jobs.map(JobRunner::oldArchives),
                                 plan.archive()
                                         .filter(access -> access.settleLagMillis() == 0)
                                         .isPresent(),
@@ -97,6 +99,7 @@ public final class ControlRunner implements EventLoop.Owner {
             OwnReplicas replicas,
             int shardsOfEachTable,
             JobWorker jobWorker,
+            Optional<OldArchivePort> oldArchives,
             boolean settlesAtOnce,
             Optional<ArchivePort> archive)
             implements AdminHost {

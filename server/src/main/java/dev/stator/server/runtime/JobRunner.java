@@ -1,5 +1,8 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.autoadmin.context.OldArchivePort;
+import dev.stator.storage.archive.old.OldSource;
+import dev.stator.server.archive.OldArchiveRunner;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.archive.StepThread;
@@ -15,6 +18,7 @@ import java.util.function.Consumer;
 final class JobRunner implements AutoCloseable {
     private final ArchiveWorker worker;
     private final StepThread thread;
+    private final OldArchiveRunner old;
 
     JobRunner(NodePlan plan, ArchiveAccess archive, Consumer<Throwable> onFailure) {
         // The other half is for the batches in flight.
@@ -28,7 +32,13 @@ final class JobRunner implements AutoCloseable {
                                         archive.cluster().toString(),
                                         epoch),
                         readerBytes);
-        worker = new ArchiveWorker(source, plan.loads(), System::nanoTime, this::wake);
+        old = new OldArchiveRunner(plan.name(), archive, plan.memory().archivistBytes(), onFailure);
+        worker =
+                new ArchiveWorker(
+                        new OldSource(source, old.archives(), readerBytes),
+                        plan.loads(),
+                        System::nanoTime,
+                        this::wake);
         thread = new StepThread(plan.name() + "-jobs", worker::step, onFailure);
     }
 
@@ -40,12 +50,18 @@ final class JobRunner implements AutoCloseable {
         return worker;
     }
 
+    OldArchivePort oldArchives() {
+        return old.archives();
+    }
+
     void start() {
+        old.start();
         thread.start();
     }
 
     @Override
     public void close() {
         thread.close();
+        old.close();
     }
 }

@@ -57,6 +57,9 @@ final class AdminCommand {
                         .addSubcommand("events", new Events().commandLine())
                         .addSubcommand("jobs", new Jobs().commandLine())
                         .addSubcommand("restore", new Restore().commandLine())
+                        .addSubcommand(
+                                "restore-cluster",
+                                new RestoreClusterCommand(out, environment).commandLine())
                         .addSubcommand("drain", new Drain("drain", true).commandLine())
                         .addSubcommand("undrain", new Drain("undrain", false).commandLine())
                         .addSubcommand("replace", new Replace().commandLine())

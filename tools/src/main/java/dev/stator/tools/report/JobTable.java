@@ -48,6 +48,11 @@ public final class JobTable {
                 .anyMatch(job -> job.containsKey("Ended") && !"DONE".equals(job.get("State")));
     }
 
+    /** Returns a line for each job that has not ended. */
+    public List<String> unfinished() {
+        return jobs.stream().filter(job -> !job.containsKey("Ended")).map(JobTable::row).toList();
+    }
+
     public String forPeople() {
         List<String> lines = new ArrayList<>();
         lines.add(ROW.formatted("job", "state", "started", "done", "items", "MiB", "what"));

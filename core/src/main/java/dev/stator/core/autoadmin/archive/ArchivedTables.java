@@ -49,7 +49,10 @@ final class ArchivedTables {
     /** Returns whether the table has begun to be archived. */
     boolean changed(TableRecord record) {
         Restore restore = record.table().settings().restore();
-        if (restore != null && !restore.isImport() && restore.phase() == Restore.Phase.LOADING) {
+        if (restore != null
+                && !restore.isImport()
+                && restore.old().isEmpty()
+                && restore.phase() == Restore.Phase.LOADING) {
             pins.put(record.id(), new Pin(restore.source(), restore.atMicros()));
             records.find(restore.source()).ifPresent(this::follow);
         } else {

@@ -88,6 +88,11 @@ public interface AdminHost {
         return JobWorker.NONE;
     }
 
+    /** Returns the reader of other clusters' archives; empty if the node has no archive. */
+    default Optional<OldArchivePort> oldArchives() {
+        return Optional.empty();
+    }
+
     /** Returns how full and how busy this node is. */
     default NodeUsage usage() {
         return NodeUsage.NONE;

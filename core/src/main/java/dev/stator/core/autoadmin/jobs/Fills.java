@@ -7,7 +7,6 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.Restore;
-import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import java.util.List;
@@ -135,9 +134,7 @@ public abstract class Fills implements JobKind {
                 job,
                 target ->
                         isLoading(target) && context.records().jobs().isRunning(job.id())
-                                ? Optional.of(
-                                        target.withRestore(
-                                                restoreOf(target).in(Restore.Phase.INDEXING)))
+                                ? Optional.of(target.loaded(context.wallMillis()))
                                 : Optional.empty());
     }
 
@@ -146,15 +143,10 @@ public abstract class Fills implements JobKind {
     public void ended(Job job) {
         change(
                 job,
-                target -> {
-                    TableDescriptor table = target.table();
-                    return table.isClosed() && target.status() == TableStatus.ACTIVE
-                            ? Optional.of(
-                                    target.changed(
-                                            table.withSettings(table.settings().withRestore(null))
-                                                    .withStatus(TableStatus.DELETING)))
-                            : Optional.empty();
-                });
+                target ->
+                        target.table().isClosed() && target.status() == TableStatus.ACTIVE
+                                ? Optional.of(target.abandoned())
+                                : Optional.empty());
     }
 
     private void change(Job job, Function<TableRecord, Optional<TableRecord>> change) {

@@ -43,14 +43,22 @@ public final class Restores extends Fills {
     protected JobOrder.Task task(TableRecord target) {
         Restore restore = restoreOf(target);
         return new JobOrder.Load(
-                new TableMoment(
-                        archive.epoch().orElseThrow(), restore.source(), restore.atMicros()),
+                restore.old()
+                        .map(old -> TableMoment.of(old, restore.source(), restore.atMicros()))
+                        .orElseGet(() ->
+                                new TableMoment(
+                                        archive.epoch().orElseThrow(),
+                                        restore.source(),
+                                        restore.atMicros())),
                 target.id());
     }
 
     @Override
     protected Optional<String> obstacle(Job job, TableRecord target) {
         Restore restore = restoreOf(target);
+        if (restore.old().isPresent() && archive.isAvailable()) {
+            return Optional.empty();
+        }
         return settling.obstacle(job, restore.source(), restore.atMicros());
     }
 
@@ -64,6 +72,7 @@ public final class Restores extends Fills {
 
     private boolean isUnsettled(Restore restore) {
         return restore.phase() == Restore.Phase.LOADING
+                && restore.old().isEmpty()
                 && !settling.hasReached(restore.source(), restore.atMicros());
     }
 }

@@ -146,7 +146,7 @@ public final class SystemItems {
         return PlacementKey.of(TABLES, new AttributeValue.S(sortKey));
     }
 
-    static KeyRange allTables() {
+    public static KeyRange allTables() {
         return ItemCollection.of(TABLES).all();
     }
 

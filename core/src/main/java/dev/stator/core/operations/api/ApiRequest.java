@@ -18,6 +18,7 @@ public sealed interface ApiRequest
                 CancelJobRequest,
                 ListJobsRequest,
                 RestoreArchivedTableRequest,
+                RestoreClusterRequest,
                 RestoreTableToPointInTimeRequest,
                 UpdateContinuousBackupsRequest,
                 DeleteItemRequest,

@@ -1,5 +1,7 @@
 package dev.stator.core.operations.backups;
 
+import dev.stator.core.operations.api.RestoreClusterResponse;
+import dev.stator.core.operations.api.RestoreClusterRequest;
 import dev.stator.core.operations.api.RestoreArchivedTableRequest;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
@@ -74,6 +76,19 @@ public final class RestoreOperations {
                         request.targetTableName(),
                         request.atMillis()),
                 context);
+    }
+
+    public static void restore(RestoreClusterRequest request, OperationContext context) {
+        context.callAdmin(
+                request.call(),
+                response -> {
+                    switch (response) {
+                        case AdminResponse.ClusterPlan(var answer) ->
+                                context.answer(new RestoreClusterResponse(answer));
+                        case AdminResponse.Failed(var error) -> context.fail(error);
+                        default -> ControlPlane.unexpected(context, response);
+                    }
+                });
     }
 
     private static void begin(AdminRequest request, OperationContext context) {

@@ -79,6 +79,32 @@ public final class RestoredTables {
                 .table(name, encryptionOf(source), nowMillis);
     }
 
+    /**
+     * Returns the table for a new cluster, with all its settings. Its stream is a new one, so that
+     * no reader takes a position of the old stream for one of this.
+     */
+    public static TableDescriptor withAllSettings(TableDescriptor source, long nowMillis) {
+        TableSettings old = source.settings();
+        TableSettings.Stream stream = old.stream();
+        List<SecondaryIndex.Global> indexes =
+                new RestoredTables(source, RestoreOverrides.NONE)
+                        .globalOfSource().stream()
+                                .map(index ->
+                                        index.withState(SecondaryIndex.State.ACTIVE)
+                                                .withPlacement(SecondaryIndex.Placement.NONE))
+                                .toList();
+        return new TableDescriptor(
+                new TableIdentity(source.accountId(), source.name(), TableId.NONE, nowMillis),
+                TableStatus.CREATING,
+                schemaOf(source, source.schema().localIndexes(), indexes),
+                old.withStorage(old.storage().withEncryption(encryptionOf(source)))
+                        .withStream(
+                                stream == null || !stream.enabled()
+                                        ? null
+                                        : StreamRules.enabled(stream.viewType(), nowMillis)),
+                List.of());
+    }
+
     public static ApiError notEnabled(String tableName) {
         return new ApiError.PointInTimeRecoveryUnavailable(
                 "Point in time recovery is not enabled for table '" + tableName + "'");
@@ -162,6 +188,14 @@ public final class RestoredTables {
                                         .toList());
         checkCount("LocalSecondaryIndexes", local.size(), IndexRules.MAX_LOCAL_INDEXES);
         checkCount("GlobalSecondaryIndexes", global.size(), IndexRules.MAX_GLOBAL_INDEXES);
+        return schemaOf(source, local, global);
+    }
+
+    /** Returns the source's schema with these indexes, and the attributes that they need. */
+    private static TableSchema schemaOf(
+            TableDescriptor source,
+            List<SecondaryIndex.Local> local,
+            List<SecondaryIndex.Global> global) {
         Set<String> names = new HashSet<>();
         Set<String> keys = new HashSet<>(source.key().names());
         for (SecondaryIndex index : Stream.concat(local.stream(), global.stream()).toList()) {

@@ -46,6 +46,7 @@ final class Draft {
     private long finishedMicros;
     private long layersBegun;
     private long nowMicros;
+    private boolean takesEveryTable;
 
     /** A tenure publishes before it does anything else, which fences its predecessor. */
     private boolean isChanged = true;
@@ -134,8 +135,18 @@ final class Draft {
         return tables.values();
     }
 
+    /** Takes the records of tables that no assignment has named, because none will come. */
+    void takeEveryTable() {
+        takesEveryTable = true;
+    }
+
     /** Returns the table, unless its records are of no use. */
     @Nullable DraftTable table(TableId id) {
+        if (takesEveryTable && !tables.containsKey(id)) {
+            DraftTable added = new DraftTable(id, nowMicros);
+            var _ = added.keepFor(TimeUnit.DAYS.toMicros(1), 0, nowMicros);
+            tables.put(id, added);
+        }
         DraftTable table = tables.get(id);
         return table == null || table.isGivenUp() ? null : table;
     }

@@ -69,6 +69,11 @@ final class LogObjects {
         }
     }
 
+    /** Counts every vouched object that is missing, also of a node that the epoch did not know. */
+    void expectAll() {
+        inherited.clear();
+    }
+
     private long sequenceOf(NodeId node, long run) {
         return folded.getOrDefault(node, Map.of()).getOrDefault(run, 0L);
     }

@@ -1,0 +1,34 @@
+package dev.stator.core.autoadmin.context;
+
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.ClusterRestore.Entry;
+import dev.stator.core.wire.ClusterRestore.Query;
+import dev.stator.core.wire.ClusterRestore.Summary;
+import java.util.List;
+
+/** The port from auto-admin to the thread that reads the archives of other clusters. */
+public interface OldArchivePort {
+    /** Returns how far the query has come, and begins it if it is new. It does not block. */
+    Survey survey(Query query);
+
+    /** The state of a query. */
+    sealed interface Survey {}
+
+    record Reading(String progress) implements Survey {}
+
+    record Failed(String reason) implements Survey {}
+
+    /** What can be restored, and what cannot: the tables, then the backups. */
+    record Plan(Summary summary, List<Planned> entries) implements Survey {
+        public Plan {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    /** An entry of a plan, with the old cluster's record. */
+    sealed interface Planned {
+        Entry entry();
+    }
+
+    record OldTable(Entry entry, TableRecord record) implements Planned {}
+}

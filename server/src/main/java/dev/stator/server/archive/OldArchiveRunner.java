@@ -1,0 +1,50 @@
+package dev.stator.server.archive;
+
+import dev.stator.storage.archive.old.OldArchives;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the archives of other clusters for one node, on a thread of its own. */
+public final class OldArchiveRunner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OldArchiveRunner.class);
+
+    private final OldArchives archives;
+    private final StepThread thread;
+
+    public OldArchiveRunner(
+            String node, ArchiveAccess access, long memoryBytes, Consumer<Throwable> onFailure) {
+        archives =
+                new OldArchives(
+                        access.oldPlaces(),
+                        access.cluster().toString(),
+                        memoryBytes,
+                        () -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
+                        this::wake);
+        thread = new StepThread(node + "-old-archives", archives::step, onFailure);
+    }
+
+    private void wake() {
+        thread.wake();
+    }
+
+    public OldArchives archives() {
+        return archives;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+        try {
+            archives.close();
+        } catch (IOException e) {
+            LOG.warn("the temporary files of an old archive were not deleted: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package dev.stator.storage.archive.old;
+
+import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
+import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
+import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.core.autoadmin.records.SystemItems;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.wire.ClusterRestore.Entry;
+import dev.stator.core.wire.ClusterRestore.State;
+import dev.stator.core.wire.ClusterRestore.Summary;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSettings;
+import dev.stator.model.table.TableStatus;
+import dev.stator.storage.archive.manifest.TableHistory;
+import dev.stator.storage.archive.read.ArchiveReader;
+import dev.stator.storage.archive.read.ArchivedItem;
+import dev.stator.storage.archive.read.ArchivedItems;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Lists the tables and backups of an old archive, by the records of its system group, and says
+ * which of them the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
+ */
+public final class Inventory {
+    /** A plan has at most so many tables and backups. */
+    private static final int ENTRIES_MAX = 100_000;
+
+    private final OldArchive.View view;
+    private final ArchiveReader reader;
+    private final Map<TableId, TableHistory> histories = new HashMap<>();
+
+    /** The moments at which the records of the tables are known. */
+    private final Moments system;
+
+    /** The archive has nothing of what was asked for. Asking again does not help. */
+    public static final class NotInArchiveException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NotInArchiveException(String message) {
+            super(message);
+        }
+    }
+
+    public Inventory(OldArchive.View view, long memoryBytes) {
+        this.view = view;
+        this.reader = new ArchiveReader(view.epoch(), memoryBytes);
+        view.manifest().tables().forEach(table -> histories.put(table.id(), table));
+        this.system = momentsOf(TableId.NONE);
+    }
+
+    private Moments momentsOf(TableId table) {
+        return Moments.of(
+                Optional.ofNullable(histories.get(table)).flatMap(history -> history.window(0)));
+    }
+
+    /** Returns the moments to which a table can be restored. */
+    public Moments momentsOf(TableRecord record) {
+        return momentsOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
+    }
+
+    /** Returns when a table began to serve clients. */
+    private static long sinceMillis(TableDescriptor table) {
+        TableSettings.Restored restored = table.settings().restored();
+        return restored == null ? table.identity().createdAtMillis() : restored.endedMillis();
+    }
+
+    /**
+     * Makes the plan for one moment.
+     *
+     * @param atMillis empty for the latest moment that is whole
+     * @param names each a table's name or ACCOUNT/NAME; none for all
+     */
+    public Plan plan(Optional<Long> atMillis, List<String> names) throws IOException {
+        if (system.isEmpty()) {
+            throw new NotInArchiveException(
+                    "the archive has no moment of the list of tables" + causes());
+        }
+        List<TableRecord> newest = tablesAt(system.latestMillis());
+        List<TableRecord> chosen = chosen(newest, names);
+        long at = atMillis.orElseGet(() -> latestWhole(chosen));
+        if (!system.contains(at)) {
+            throw new NotInArchiveException(
+                    "the archive does not have the moment %s; its latest is %s%s"
+                            .formatted(
+                                    Instant.ofEpochMilli(at),
+                                    Instant.ofEpochMilli(system.latestMillis()),
+                                    causes()));
+        }
+        SortedMap<String, Planned> tables = new TreeMap<>();
+        for (TableRecord record : chosen(tablesAt(at), names)) {
+            tables.put(keyOf(record), planned(record, at));
+        }
+        for (TableRecord record : chosen) {
+            long createdMillis = record.table().identity().createdAtMillis();
+            tables.putIfAbsent(
+                    keyOf(record),
+                    planned(
+                            record,
+                            State.LEFT_OUT,
+                            "it was created after the moment, at "
+                                    + Instant.ofEpochMilli(createdMillis)));
+        }
+        List<Planned> entries = new ArrayList<>(tables.values());
+        checkFound(names, entries);
+        return new Plan(
+                new Summary(view.old(), at, view.writtenMillis(), damage(newest), view.notes()),
+                entries);
+    }
+
+    private String causes() {
+        return view.damage().isEmpty() ? "" : ". " + String.join("; ", view.damage());
+    }
+
+    private long latestWhole(List<TableRecord> tables) {
+        return system.latestWhole(
+                tables.stream()
+                        .filter(record -> whyClosed(record).isEmpty())
+                        .map(record ->
+                                new Moments.Need(
+                                        sinceMillis(record.table()), momentsOf(record.id())))
+                        .toList());
+    }
+
+    private List<TableRecord> tablesAt(long millis) throws IOException {
+        return all(
+                reader.at(TableId.NONE, SystemItems.allTables(), Moments.microsOf(millis)),
+                SystemItems::decodeTable);
+    }
+
+    private static <T> List<T> all(ArchivedItems items, Function<Item, T> decode)
+            throws IOException {
+        List<T> records = new ArrayList<>();
+        for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            if (records.size() == ENTRIES_MAX) {
+                throw new NotInArchiveException(
+                        "the archive lists more than " + ENTRIES_MAX + " tables or backups");
+            }
+            try {
+                records.add(decode.apply(StoredItem.parse(item.item().unsafeArray()).item()));
+            } catch (MalformedEncodingException e) {
+                throw new NotInArchiveException(
+                        "this release cannot read a record of the old cluster: " + e.getMessage());
+            }
+        }
+        return records;
+    }
+
+    private static List<TableRecord> chosen(List<TableRecord> tables, List<String> names) {
+        return tables.stream().filter(record -> isChosen(record.table(), names)).toList();
+    }
+
+    private static boolean isChosen(TableDescriptor table, List<String> names) {
+        return names.isEmpty()
+                || names.contains(table.name())
+                || names.contains(SystemItems.sortKey(table.accountId(), table.name()));
+    }
+
+    private static void checkFound(List<String> names, List<Planned> entries)
+            throws NotInArchiveException {
+        Set<String> missing = new TreeSet<>(names);
+        for (Planned planned : entries) {
+            missing.remove(planned.entry().tableName());
+            missing.remove(
+                    SystemItems.sortKey(planned.entry().accountId(), planned.entry().tableName()));
+        }
+        if (!missing.isEmpty()) {
+            throw new NotInArchiveException(
+                    "the archive has no table %s at that moment. A deleted table needs a moment before its deletion"
+                            .formatted(String.join(", ", missing)));
+        }
+    }
+
+    private static String keyOf(TableRecord record) {
+        return SystemItems.sortKey(record.table().accountId(), record.table().name());
+    }
+
+    private static Optional<String> whyClosed(TableRecord record) {
+        if (record.status() == TableStatus.DELETING) {
+            return Optional.of("it was being deleted");
+        }
+        return record.table().isRestoring()
+                ? Optional.of("a restore or an import was still filling it")
+                : Optional.empty();
+    }
+
+    private Planned planned(TableRecord record, long atMillis) {
+        Optional<String> closed = whyClosed(record);
+        if (closed.isPresent()) {
+            return planned(record, State.LEFT_OUT, closed.get());
+        }
+        return momentsOf(record.id()).contains(atMillis)
+                ? planned(record, State.READY, "")
+                : planned(record, State.LOST, "the archive has " + momentsOf(record) + " of it");
+    }
+
+    private Planned planned(TableRecord record, State state, String detail) {
+        TableDescriptor table = record.table();
+        return new OldTable(
+                new Entry(
+                        keyOf(record),
+                        table.accountId(),
+                        table.name(),
+                        Optional.empty(),
+                        momentsOf(record).latestMillis(),
+                        state,
+                        detail),
+                record);
+    }
+
+    /** Damage may have taken the records of the last tables, which the plan then cannot name. */
+    private List<String> damage(List<TableRecord> newest) {
+        List<String> damage = new ArrayList<>(view.damage());
+        Set<TableId> named = newest.stream().map(TableRecord::id).collect(Collectors.toSet());
+        long nameless =
+                histories.values().stream()
+                        .filter(table -> Place.isLiveTable(table) && !named.contains(table.id()))
+                        .count();
+        if (nameless > 0 && !damage.isEmpty()) {
+            damage.add(
+                    "tables that were created after %s, and whose names are lost: %d"
+                            .formatted(Instant.ofEpochMilli(system.latestMillis()), nameless));
+        }
+        return damage;
+    }
+}

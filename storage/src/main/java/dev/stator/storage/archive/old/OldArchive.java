@@ -1,0 +1,325 @@
+package dev.stator.storage.archive.old;
+
+import dev.stator.model.table.OldEpoch;
+import dev.stator.storage.archive.fold.LastFold;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.layer.PartFormat;
+import dev.stator.storage.archive.log.LogObjectName;
+import dev.stator.storage.archive.manifest.Finding;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One epoch of an old archive, brought to the last state that its objects allow. It goes through
+ * these stages, a bounded step at a time:
+ *
+ * <pre>
+ * load    reads the latest manifest that is sound
+ * check   reads every part, if that is asked for
+ * fold    takes bad parts out, folds the remaining log objects, and publishes a {@link View}
+ * </pre>
+ *
+ * The cluster may still run, and delete what it has merged or folded. So a bad object sends it back
+ * to the load, and counts only if the latest manifest still needs it. One thread calls {@link
+ * #step} and {@link #readAgain}; any thread calls the rest.
+ */
+public final class OldArchive implements AutoCloseable {
+    /** After so many folds that a running archivist has overtaken, its manifest alone is used. */
+    private static final int FOLDS_MAX = 3;
+
+    private static final int MIB_SHIFT = 20;
+
+    /**
+     * What can be read. An earlier view stays readable while the next is made.
+     *
+     * @param epoch has the manifest, and is read as any other
+     * @param writtenMillis when the old cluster published its last sound manifest
+     * @param damage what is wrong, in sentences
+     */
+    public record View(
+            OldEpoch old,
+            Epoch epoch,
+            Manifest manifest,
+            long writtenMillis,
+            List<String> damage,
+            List<String> notes) {}
+
+    private final Place place;
+    private final OldEpoch old;
+    private final Epoch stored;
+    private final Overlay overlay;
+    private final Epoch epoch;
+    private final long memoryBytes;
+
+    /** The objects that were found missing or altered, by name. */
+    private final Map<String, IOException> bad = new ConcurrentSkipListMap<>();
+
+    private final Set<String> checked = new HashSet<>();
+    private final Deque<Unchecked> unchecked = new ArrayDeque<>();
+    private boolean checks;
+    private long checkedBytes;
+    private long uncheckedBytes;
+    private int folds;
+    private long number;
+
+    private Manifest published = Manifest.NONE;
+    private List<String> manifestDamage = List.of();
+    private List<Place.Latest> others = List.of();
+    private @Nullable LastFold fold;
+
+    private volatile boolean mustLoad = true;
+    private volatile boolean isCurrent;
+    private volatile String progress = "reading the manifest";
+    private volatile @Nullable View view;
+
+    private record Unchecked(Layer.Id layer, Layer.Part part) {}
+
+    /**
+     * @param memoryBytes what it holds, roughly
+     */
+    public OldArchive(Place place, OldEpoch old, long memoryBytes) {
+        this.place = place;
+        this.old = old;
+        this.memoryBytes = memoryBytes;
+        stored = place.epoch(old.cluster(), old.epoch());
+        overlay = new Overlay(place.store(), new Manifests(stored).prefix(), memoryBytes / 4);
+        epoch = new Epoch(overlay, place.seal(), old.cluster(), old.epoch());
+    }
+
+    /** Forgets what was read, since the archive may have changed. */
+    public void readAgain(boolean checksParts) {
+        checks = checksParts;
+        checked.clear();
+        bad.clear();
+        checkedBytes = 0;
+        folds = 0;
+        mustLoad = true;
+    }
+
+    /**
+     * Takes a reader's failure, and returns whether it is about a missing or altered object. The
+     * next view then does without that object.
+     */
+    public boolean met(IOException failure) {
+        String name =
+                switch (failure) {
+                    case MissingObjectException missing -> missing.name();
+                    case DamagedObjectException damaged -> damaged.name();
+                    default -> null;
+                };
+        if (name != null && bad.putIfAbsent(name, failure) == null) {
+            mustLoad = true;
+        }
+        return name != null;
+    }
+
+    /** Returns the last view, also if another is on its way. */
+    public Optional<View> view() {
+        return Optional.ofNullable(view);
+    }
+
+    /** Returns whether the view has all that is known. */
+    public boolean isCurrent() {
+        return isCurrent && !mustLoad;
+    }
+
+    /** Returns what the steps do at present, in words. */
+    public String progress() {
+        return progress;
+    }
+
+    long reads() {
+        return overlay.reads();
+    }
+
+    /**
+     * Does the next piece of work, unless the view is current.
+     *
+     * @param nowMicros the wall clock
+     * @throws IOException if the store does not answer or a key is missing; it can be repeated
+     */
+    public void step(long nowMicros) throws IOException {
+        if (mustLoad) {
+            load();
+        } else if (!unchecked.isEmpty()) {
+            checkNextPart();
+        } else if (fold == null && !isCurrent) {
+            fold = beginFold(nowMicros);
+        } else if (fold != null && !fold.step()) {
+            finish(fold);
+            fold = null;
+        }
+    }
+
+    private void load() throws IOException {
+        isCurrent = false;
+        fold = null;
+        List<Place.Latest> epochs = place.epochsOf(old.cluster());
+        Place.Latest own =
+                epochs.stream()
+                        .filter(each -> each.epoch().number() == old.epoch())
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new IOException(
+                                        place.name() + " has no folder " + stored.prefix()));
+        published = own.manifest().orElseThrow(() -> Place.withoutManifest(own));
+        manifestDamage = own.damage();
+        others = epochs.stream().filter(each -> !each.equals(own)).toList();
+        unchecked.clear();
+        uncheckedBytes = 0;
+        for (Layer layer : checks ? published.layers() : List.<Layer>of()) {
+            for (Layer.Part part : layer.parts()) {
+                if (!checked.contains(stored.nameOf(layer.id(), part.number()))) {
+                    unchecked.add(new Unchecked(layer.id(), part));
+                    uncheckedBytes += part.sizeBytes();
+                }
+            }
+        }
+        mustLoad = false;
+    }
+
+    private void checkNextPart() throws IOException {
+        Unchecked next = unchecked.getFirst();
+        progress =
+                "checking the objects: %d of %d MiB"
+                        .formatted(
+                                checkedBytes >> MIB_SHIFT,
+                                (checkedBytes + uncheckedBytes) >> MIB_SHIFT);
+        try {
+            PartFormat.check(stored, next.layer(), next.part());
+        } catch (IOException e) {
+            if (!met(e)) {
+                throw e;
+            }
+        }
+        unchecked.removeFirst();
+        checked.add(stored.nameOf(next.layer(), next.part().number()));
+        checkedBytes += next.part().sizeBytes();
+        uncheckedBytes -= next.part().sizeBytes();
+    }
+
+    private LastFold beginFold(long nowMicros) throws IOException {
+        progress = "folding the last log objects";
+        // Each fold has a number of its own, so that no name of a layer is used twice.
+        number = Math.max(number, published.head().number()) + 1;
+        Manifest.Head head = new Manifest.Head(number, 0, nowMicros, 0);
+        LastFold begun = new LastFold(epoch, published, head, memoryBytes, this::belongs);
+        for (IOException failure : bad.values()) {
+            begun.lose(failure);
+        }
+        return begun;
+    }
+
+    /**
+     * Log objects name no epoch. Where the cluster has had several, a run counts only if this one
+     * alone has folded some of it: another history has used the same LSNs for other entries.
+     */
+    private boolean belongs(LogObjectName name) {
+        return folds < FOLDS_MAX
+                && (others.isEmpty()
+                        || (knows(published, name)
+                                && others.stream()
+                                        .flatMap(other -> other.manifest().stream())
+                                        .noneMatch(other -> knows(other, name))));
+    }
+
+    private static boolean knows(Manifest manifest, LogObjectName name) {
+        return manifest.folded().stream()
+                .filter(node -> node.node().equals(name.node()))
+                .flatMap(node -> node.runs().stream())
+                .anyMatch(run -> run.run() == name.run());
+    }
+
+    private void finish(LastFold done) throws IOException {
+        Manifest manifest = done.finish();
+        List<Finding> findings =
+                manifest.findings().stream()
+                        .filter(finding -> finding.isOpen() || isNew(finding))
+                        .toList();
+        boolean mayBeOvertaken =
+                folds < FOLDS_MAX && done.unfolded() > 0 && findings.stream().anyMatch(this::isNew);
+        if (mayBeOvertaken
+                && new Manifests(stored).numbersAbove(published.head().number()).size()
+                        > manifestDamage.size()) {
+            folds++;
+            mustLoad = true;
+            return;
+        }
+        var _ = new Manifests(epoch).publish(manifest);
+        List<String> damage = new ArrayList<>(manifestDamage);
+        findings.forEach(finding -> damage.add(finding.detail()));
+        others.stream()
+                .filter(other -> other.manifest().isEmpty())
+                .forEach(other ->
+                        damage.add(String.valueOf(Place.withoutManifest(other).getMessage())));
+        if (done.isCutShort()) {
+            damage.add(
+                    "the log objects that were never folded are too many, and the last are left out");
+        }
+        long writtenMillis = Place.timeOf(published).toEpochMilli();
+        view = new View(old, epoch, manifest, writtenMillis, damage, notes(done));
+        deleteAllBut(manifest);
+        folds = 0;
+        isCurrent = true;
+    }
+
+    private boolean isNew(Finding finding) {
+        return published.findings().stream()
+                .noneMatch(known -> known.closed().equals(finding.closed()));
+    }
+
+    private List<String> notes(LastFold done) {
+        List<String> notes = new ArrayList<>();
+        if (done.unfolded() > 0) {
+            notes.add("log objects that were not folded yet, and are included: " + done.unfolded());
+        }
+        if (done.leftOut() > 0 && folds < FOLDS_MAX) {
+            notes.add(
+                    "log objects that may be of another epoch, and are left out: "
+                            + done.leftOut());
+        }
+        for (Place.Latest other : others) {
+            other.manifest()
+                    .ifPresent(manifest ->
+                            notes.add(
+                                    "the cluster has another history, last written %s: --epoch %s"
+                                            .formatted(
+                                                    Place.timeOf(manifest),
+                                                    Epoch.digits(other.epoch().number()))));
+        }
+        return notes;
+    }
+
+    /** A reader of the view before goes on with the new manifest. */
+    private void deleteAllBut(Manifest manifest) throws IOException {
+        Set<String> needed = new HashSet<>();
+        needed.add(new Manifests(epoch).nameOf(manifest.head().number()));
+        for (Layer layer : manifest.layers()) {
+            layer.parts().forEach(part -> needed.add(epoch.nameOf(layer.id(), part.number())));
+        }
+        for (String name : overlay.createdNames()) {
+            if (!needed.contains(name)) {
+                overlay.delete(name);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        overlay.close();
+    }
+}

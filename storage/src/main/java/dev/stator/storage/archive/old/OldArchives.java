@@ -1,0 +1,289 @@
+package dev.stator.storage.archive.old;
+
+import dev.stator.core.autoadmin.context.OldArchivePort;
+import dev.stator.core.wire.ClusterRestore.Query;
+import dev.stator.core.wire.ClusterRestore.Reading;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.storage.archive.objects.WrongKeyException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The old archives that one node has open, for the queries of operators and for the worker of jobs.
+ * One thread calls {@link #step}, which may block; any thread calls the rest. What nobody has used
+ * for some minutes is closed.
+ */
+public final class OldArchives implements OldArchivePort, AutoCloseable {
+    private static final int ARCHIVES_MAX = 4;
+    private static final int QUERIES_MAX = 8;
+
+    /** A query fails when the store has failed so often in a row. */
+    private static final int FAILURES_MAX = 30;
+
+    private static final long RETRY_MICROS = TimeUnit.SECONDS.toMicros(2);
+    private static final long UNUSED_MICROS = TimeUnit.MINUTES.toMicros(2);
+    private static final long OPEN_MILLIS = 1_000;
+    private static final long IDLE_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+    private final Place.Opener places;
+    private final String ownCluster;
+    private final long memoryBytes;
+    private final LongSupplier clock;
+    private final Runnable wake;
+
+    /** Both maps are guarded by this object, which no blocking call holds. */
+    private final Map<OldEpoch, Open> archives = new LinkedHashMap<>();
+
+    private final SequencedMap<Query, Asked> queries = new LinkedHashMap<>();
+
+    /** An open archive. But for the volatile fields, only the stepping thread uses it. */
+    private static final class Open {
+        final OldArchive archive;
+        volatile long usedMicros;
+        volatile @Nullable IOException failure;
+        int failures;
+        long failedMicros;
+        long reads;
+
+        /** The command for which the archive was last read anew. */
+        @Nullable Long run;
+
+        Open(OldArchive archive) {
+            this.archive = archive;
+        }
+    }
+
+    private static final class Asked {
+        final Query query;
+        volatile long usedMicros;
+        volatile Survey survey = new Reading("looking for the archive");
+        @Nullable OldEpoch old;
+
+        Asked(Query query) {
+            this.query = query;
+        }
+    }
+
+    /**
+     * @param memoryBytes what the fold of one archive holds
+     * @param clock the wall clock in microseconds
+     * @param wake makes the next step due
+     */
+    public OldArchives(
+            Place.Opener places,
+            String ownCluster,
+            long memoryBytes,
+            LongSupplier clock,
+            Runnable wake) {
+        this.places = places;
+        this.ownCluster = ownCluster;
+        this.memoryBytes = memoryBytes;
+        this.clock = clock;
+        this.wake = wake;
+    }
+
+    @Override
+    public synchronized Survey survey(Query query) {
+        Asked asked = queries.remove(query);
+        if (asked == null) {
+            asked = new Asked(query);
+            wake.run();
+        }
+        asked.usedMicros = clock.getAsLong();
+        queries.putLast(query, asked);
+        if (queries.size() > QUERIES_MAX) {
+            queries.pollFirstEntry();
+        }
+        return asked.survey;
+    }
+
+    /**
+     * Returns an archive that has a view.
+     *
+     * @throws IOException if it has none yet. The message says why
+     */
+    OldArchive viewed(OldEpoch old) throws IOException {
+        Open open = open(old);
+        if (open.archive.view().isEmpty()) {
+            IOException failure = open.failure;
+            throw new IOException(
+                    "the archive %s: %s"
+                            .formatted(
+                                    old.place(),
+                                    failure == null
+                                            ? open.archive.progress()
+                                            : failure.getMessage()));
+        }
+        return open.archive;
+    }
+
+    void wake() {
+        wake.run();
+    }
+
+    private Open open(OldEpoch old) throws IOException {
+        Open open = find(old);
+        if (open == null) {
+            open = add(old, new Open(new OldArchive(places.open(old.place()), old, memoryBytes)));
+            wake.run();
+        }
+        return open;
+    }
+
+    private synchronized @Nullable Open find(OldEpoch old) {
+        Open open = archives.get(old);
+        if (open != null) {
+            open.usedMicros = clock.getAsLong();
+        }
+        return open;
+    }
+
+    private synchronized Open add(OldEpoch old, Open open) throws IOException {
+        if (archives.size() >= ARCHIVES_MAX && !archives.containsKey(old)) {
+            throw new IOException(
+                    ARCHIVES_MAX
+                            + " other old archives are open; each is closed 2 minutes after its last use");
+        }
+        open.usedMicros = clock.getAsLong();
+        return archives.computeIfAbsent(old, _ -> open);
+    }
+
+    /** Does a bounded piece of each work, and returns the milliseconds until the next step. */
+    public long step() throws IOException {
+        closeUnused();
+        boolean hasWorked = false;
+        for (Open open : openNow()) {
+            hasWorked |= step(open);
+        }
+        for (Asked asked : askedNow()) {
+            if (asked.survey instanceof Reading) {
+                hasWorked |= step(asked);
+            }
+        }
+        return hasWorked ? 0 : openNow().isEmpty() ? IDLE_MILLIS : OPEN_MILLIS;
+    }
+
+    private synchronized List<Open> openNow() {
+        return List.copyOf(archives.values());
+    }
+
+    private synchronized List<Asked> askedNow() {
+        return List.copyOf(queries.values());
+    }
+
+    private boolean step(Open open) {
+        long nowMicros = clock.getAsLong();
+        if (open.archive.isCurrent()
+                || (open.failure != null
+                        && Math.abs(nowMicros - open.failedMicros) < RETRY_MICROS)) {
+            return false;
+        }
+        try {
+            open.archive.step(nowMicros);
+            open.failure = null;
+            open.failures = 0;
+        } catch (IOException | RuntimeException e) {
+            // What an operator names as an archive must not stop the node.
+            open.failure = e instanceof IOException failure ? failure : new IOException(e);
+            open.failures++;
+            open.failedMicros = clock.getAsLong();
+        }
+        return true;
+    }
+
+    /** Returns whether there is more to do at once. */
+    private boolean step(Asked asked) {
+        Query query = asked.query;
+        try {
+            if (asked.old == null) {
+                asked.old =
+                        places.open(query.place()).find(query.cluster(), query.epoch(), ownCluster);
+                Open open = open(asked.old);
+                if (!Objects.equals(open.run, query.run())) {
+                    open.run = query.run();
+                    open.failure = null;
+                    open.failures = 0;
+                    open.archive.readAgain(query.checks());
+                }
+                return true;
+            }
+            return plan(asked, open(asked.old));
+        } catch (IOException | RuntimeException e) {
+            asked.survey = new Failed(reasonOf(e));
+            return false;
+        }
+    }
+
+    private boolean plan(Asked asked, Open open) throws IOException {
+        IOException failure = open.failure;
+        if (failure != null
+                && (failure instanceof WrongKeyException || open.failures >= FAILURES_MAX)) {
+            throw failure;
+        }
+        if (!open.archive.isCurrent()) {
+            asked.survey =
+                    new Reading(
+                            open.archive.progress()
+                                    + (failure == null
+                                            ? ""
+                                            : "; waiting: " + failure.getMessage()));
+            return false;
+        }
+        try {
+            asked.survey =
+                    new Inventory(open.archive.view().orElseThrow(), memoryBytes / 2)
+                            .plan(asked.query.atMillis(), asked.query.tables());
+            return false;
+        } catch (IOException e) {
+            if (!open.archive.met(e) || open.archive.isCurrent()) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    private static String reasonOf(Exception e) {
+        return e instanceof WrongKeyException
+                ? e.getMessage()
+                        + ". Add the old cluster's key to the archiveKeyFile of every node, as a line of its own, and restart them"
+                : Objects.requireNonNullElse(e.getMessage(), e.toString());
+    }
+
+    private void closeUnused() throws IOException {
+        for (Open open : takeUnused(clock.getAsLong())) {
+            open.archive.close();
+        }
+    }
+
+    private synchronized List<Open> takeUnused(long nowMicros) {
+        queries.values().removeIf(asked -> Math.abs(nowMicros - asked.usedMicros) > UNUSED_MICROS);
+        List<Open> unused = new ArrayList<>();
+        for (Open open : archives.values()) {
+            // A job holds its cursor for long, and shows itself only by its reads.
+            if (open.archive.isCurrent() && open.reads != open.archive.reads()) {
+                open.reads = open.archive.reads();
+                open.usedMicros = nowMicros;
+            }
+            if (Math.abs(nowMicros - open.usedMicros) > UNUSED_MICROS) {
+                unused.add(open);
+            }
+        }
+        archives.values().removeAll(unused);
+        return unused;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Open open : openNow()) {
+            open.archive.close();
+        }
+    }
+}

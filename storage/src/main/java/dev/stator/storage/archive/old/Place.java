@@ -1,0 +1,234 @@
+package dev.stator.storage.archive.old;
+
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.manifest.TableHistory;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
+import dev.stator.storage.archive.objects.ObjectNames;
+import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.objects.WrongKeyException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A directory or a bucket's prefix in which clusters have kept their archives.
+ *
+ * @param name as operators write it
+ */
+public record Place(String name, ObjectStore store, BlockSeal seal) {
+    /** How many folders and files are looked at on one level. */
+    private static final int FOLDERS_MAX = 1_000;
+
+    /** How many clusters an error names. */
+    private static final int NAMED_MAX = 20;
+
+    private static final Pattern EPOCH = Pattern.compile("[0-7][0-9a-f]{15}");
+
+    /** Opens places by their names. */
+    public interface Opener {
+        /**
+         * Sends no request.
+         *
+         * @throws IOException if the name is not that of a place
+         */
+        Place open(String name) throws IOException;
+    }
+
+    /**
+     * An epoch with its latest manifest that is sound.
+     *
+     * @param manifest empty if it has none
+     * @param damage what is wrong with the later manifests
+     */
+    record Latest(Epoch epoch, Optional<Manifest> manifest, List<String> damage) {
+        long publishedMicros() {
+            return manifest.map(found -> found.head().publishedMicros()).orElse(0L);
+        }
+    }
+
+    /**
+     * Finds the epoch that is meant.
+     *
+     * @param cluster empty for the only one besides {@code own}
+     * @param epoch empty for the one that was written last
+     * @throws IOException also if there is none, or the choice is not clear
+     */
+    public OldEpoch find(Optional<String> cluster, Optional<Long> epoch, String own)
+            throws IOException {
+        String chosen = cluster.isPresent() ? cluster.get() : onlyCluster(own);
+        List<Latest> epochs = ObjectNames.isValid(chosen) ? epochsOf(chosen) : List.of();
+        if (epochs.isEmpty()) {
+            throw new IOException(
+                    name + " has no archive of a cluster " + chosen + others(clusters(own)));
+        }
+        Latest found =
+                epochs.stream()
+                        .filter(each -> epoch.isEmpty() || epoch.get() == each.epoch().number())
+                        .max(Comparator.comparingLong(Latest::publishedMicros))
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "the cluster %s has no such epoch, but only %s"
+                                                .formatted(
+                                                        chosen,
+                                                        epochs.stream()
+                                                                .map(each ->
+                                                                        Epoch.digits(
+                                                                                each.epoch()
+                                                                                        .number()))
+                                                                .collect(
+                                                                        Collectors.joining(
+                                                                                ", ")))));
+        if (found.manifest().isEmpty()) {
+            throw withoutManifest(found);
+        }
+        return new OldEpoch(name, chosen, found.epoch().number());
+    }
+
+    static IOException withoutManifest(Latest latest) {
+        return new IOException(
+                "nothing can be restored from %s, which has no sound manifest%s"
+                        .formatted(
+                                latest.epoch().prefix(),
+                                latest.damage().isEmpty()
+                                        ? ""
+                                        : ": " + String.join("; ", latest.damage())));
+    }
+
+    private String onlyCluster(String own) throws IOException {
+        List<String> clusters = clusters(own);
+        if (clusters.isEmpty()) {
+            throw new IOException(
+                    "%s has no archive of %s cluster. Give the place as the setting 'archive' had it: it has a folder for each cluster"
+                            .formatted(name, own.isEmpty() ? "a" : "another"));
+        }
+        if (clusters.size() > 1) {
+            throw new IOException(
+                    name
+                            + " has the archives of several clusters: choose one with --cluster"
+                            + others(clusters));
+        }
+        return clusters.getFirst();
+    }
+
+    private List<String> clusters(String own) throws IOException {
+        List<String> clusters = new ArrayList<>();
+        for (String folder : folders("")) {
+            if (!folder.equals(own) && hasEpoch(folder)) {
+                clusters.add(folder);
+            }
+        }
+        return clusters;
+    }
+
+    /** Epochs sort before the log objects. */
+    private boolean hasEpoch(String folder) throws IOException {
+        return store.list(folder + "/", "", 1).stream()
+                .map(first -> first.name().split("/", -1))
+                .anyMatch(parts -> parts.length > 2 && EPOCH.matcher(parts[1]).matches());
+    }
+
+    private String others(List<String> clusters) throws IOException {
+        List<String> described = new ArrayList<>();
+        for (String cluster : clusters.subList(0, Math.min(NAMED_MAX, clusters.size()))) {
+            described.add("%s (%s)".formatted(cluster, describe(cluster)));
+        }
+        return described.isEmpty()
+                ? ""
+                : ". It has "
+                        + String.join(", ", described)
+                        + (clusters.size() > NAMED_MAX ? ", and more" : "");
+    }
+
+    private String describe(String cluster) throws IOException {
+        try {
+            return epochsOf(cluster).stream()
+                    .max(Comparator.comparingLong(Latest::publishedMicros))
+                    .flatMap(Latest::manifest)
+                    .map(manifest ->
+                            "last written %s, tables: %d"
+                                    .formatted(
+                                            timeOf(manifest),
+                                            manifest.tables().stream()
+                                                    .filter(Place::isLiveTable)
+                                                    .count()))
+                    .orElse("no sound manifest");
+        } catch (WrongKeyException _) {
+            return "encrypted with another key";
+        }
+    }
+
+    static boolean isLiveTable(TableHistory table) {
+        return !table.id().equals(TableId.NONE) && table.retention().endedMicros() == 0;
+    }
+
+    static Instant timeOf(Manifest manifest) {
+        return Instant.ofEpochMilli(
+                TimeUnit.MICROSECONDS.toMillis(manifest.head().publishedMicros()));
+    }
+
+    Epoch epoch(String cluster, long number) {
+        return new Epoch(store, seal, cluster, number);
+    }
+
+    List<Latest> epochsOf(String cluster) throws IOException {
+        List<Latest> epochs = new ArrayList<>();
+        for (String folder : folders(cluster + "/")) {
+            if (EPOCH.matcher(folder).matches()) {
+                epochs.add(latestOf(epoch(cluster, HexFormat.fromHexDigitsToLong(folder))));
+            }
+        }
+        return epochs;
+    }
+
+    private static Latest latestOf(Epoch epoch) throws IOException {
+        Manifests manifests = new Manifests(epoch);
+        try {
+            return new Latest(epoch, manifests.latestAbove(0), List.of());
+        } catch (DamagedObjectException _) {
+            List<String> damage = new ArrayList<>();
+            for (long number : manifests.numbersAbove(0).reversed()) {
+                try {
+                    return new Latest(epoch, Optional.of(manifests.read(number)), damage);
+                } catch (DamagedObjectException | MissingObjectException e) {
+                    damage.add(String.valueOf(e.getMessage()));
+                }
+            }
+            return new Latest(epoch, Optional.empty(), damage);
+        }
+    }
+
+    /** Returns the names of the folders right below a prefix. */
+    private List<String> folders(String prefix) throws IOException {
+        List<String> folders = new ArrayList<>();
+        String after = "";
+        for (int i = 0; i < FOLDERS_MAX; i++) {
+            List<ObjectStore.Listed> next = store.list(prefix, after, 1);
+            if (next.isEmpty()) {
+                return folders;
+            }
+            after = next.getFirst().name();
+            int slash = after.indexOf('/', prefix.length());
+            if (slash >= 0) {
+                folders.add(after.substring(prefix.length(), slash));
+                // The tilde sorts behind every character of a name.
+                after = after.substring(0, slash) + "/~";
+            }
+        }
+        throw new IOException(
+                "%s has more than %d folders and files in '%s': name the cluster with --cluster"
+                        .formatted(name, FOLDERS_MAX, prefix));
+    }
+}

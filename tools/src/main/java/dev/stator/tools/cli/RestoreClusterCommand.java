@@ -1,0 +1,218 @@
+package dev.stator.tools.cli;
+
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.json.Json;
+import dev.stator.tools.report.ClusterPlan;
+import dev.stator.tools.report.ClusterPlan.Entry;
+import dev.stator.tools.report.ClusterPlan.State;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * {@code stator admin restore-cluster}: brings an old cluster's tables and backups into this one.
+ */
+final class RestoreClusterCommand implements Callable<Integer> {
+    private final PrintStream out;
+    private final CommandSpec spec;
+    private final ServerOptions server;
+
+    private final OptionSpec from =
+            text(
+                            "--from",
+                            "ARCHIVE",
+                            "The old cluster's setting 'archive': s3://BUCKET/PREFIX, or a directory that the nodes can read.")
+                    .required(true)
+                    .build();
+    private final OptionSpec time =
+            text(
+                            "--to",
+                            "TIME",
+                            "The moment: 2026-12-24T18:30:00Z, or seconds since 1970. Default: the latest that is whole.")
+                    .build();
+    private final OptionSpec tables =
+            text(
+                            "--table",
+                            "[ACCOUNT/]NAME",
+                            "Only this table and its backups. It can be repeated.")
+                    .type(List.class)
+                    .auxiliaryTypes(String.class)
+                    .build();
+    private final OptionSpec cluster =
+            text("--cluster", "ID", "The old cluster, if the archive has several.").build();
+    private final OptionSpec epoch =
+            text(
+                            "--epoch",
+                            "ID",
+                            "The old cluster's history, if it has several. Default: the one written last.")
+                    .build();
+    private final OptionSpec dryRun = flag("--dry-run", "Print the plan, and change nothing.");
+    private final OptionSpec acceptLoss =
+            flag("--accept-loss", "Go on although the plan loses more than the last minutes.");
+    private final OptionSpec noCheck =
+            flag(
+                    "--no-check",
+                    "Make the plan without reading every object first. Damage then fails a table later.");
+    private final OptionSpec json = flag("--json", "Print the plan with the last states as JSON.");
+
+    RestoreClusterCommand(PrintStream out, Map<String, String> environment) {
+        this.out = out;
+        spec = CommandSpec.wrapWithoutInspection(this).name("restore-cluster");
+        spec.mixinStandardHelpOptions(true);
+        List.of(from, time, tables, cluster, epoch, dryRun, acceptLoss, noCheck, json)
+                .forEach(spec::addOption);
+        server = new ServerOptions(spec, environment);
+        server.addTo(spec);
+        spec.usageMessage()
+                .sortOptions(false)
+                .header(
+                        "Restores all tables and backups of a lost cluster from its archive, to one moment.",
+                        "")
+                .footer(
+                        "",
+                        "It first prints what it restores and what is lost. After an interruption, run it again.",
+                        "The nodes read the archive with their own endpoint, credentials and key file, and",
+                        "change nothing in it.",
+                        "");
+    }
+
+    private static OptionSpec.Builder text(String name, String label, String description) {
+        return OptionSpec.builder(name)
+                .type(String.class)
+                .paramLabel(label)
+                .description(description);
+    }
+
+    private static OptionSpec flag(String name, String description) {
+        return OptionSpec.builder(name)
+                .type(boolean.class)
+                .defaultValue("false")
+                .description(description)
+                .build();
+    }
+
+    CommandLine commandLine() {
+        return new CommandLine(spec);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        SequencedMap<String, Json> query = query();
+        try (ClientLoop loop = new ClientLoop(server.authorities());
+                WaitingClient client =
+                        new WaitingClient(loop, server.directEndpoint(), server.credentials())) {
+            return run(new ClusterRestoreRun(new AdminClient(client), query, this::say));
+        }
+    }
+
+    private SequencedMap<String, Json> query() {
+        SequencedMap<String, Json> query = new LinkedHashMap<>();
+        String place = from.getValue();
+        try {
+            // A relative path is meant from here, and not from where the node was started.
+            boolean isPath = !place.isBlank() && !place.contains("://") && !place.startsWith("s3:");
+            query.put(
+                    "From",
+                    new Json.Text(isPath ? Path.of(place).toAbsolutePath().toString() : place));
+            given(time)
+                    .ifPresent(text ->
+                            query.put("RestoreDateTime", new Json.Raw(RestoreTime.seconds(text))));
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+        given(cluster).ifPresent(text -> query.put("Cluster", new Json.Text(text)));
+        given(epoch).ifPresent(text -> query.put("Epoch", new Json.Text(text)));
+        List<String> names = tables.getValue();
+        query.put("Tables", ClusterRestoreRun.texts(names == null ? List.of() : names));
+        query.put("CheckObjects", new Json.Raw(Boolean.toString(!isSet(noCheck))));
+        return query;
+    }
+
+    private static Optional<String> given(OptionSpec option) {
+        return Optional.ofNullable(option.getValue());
+    }
+
+    private static boolean isSet(OptionSpec flag) {
+        return flag.<Boolean>getValue();
+    }
+
+    /** The standard output is the JSON's alone, if that is asked for. */
+    private void say(String line) {
+        if (isSet(json)) {
+            spec.commandLine().getErr().println(line);
+        } else {
+            out.println(line);
+            out.flush();
+        }
+    }
+
+    private int run(ClusterRestoreRun run) throws IOException, InterruptedException {
+        ClusterPlan plan = run.plan();
+        boolean isMomentGiven = given(time).isPresent();
+        say(plan.forPeople(isMomentGiven));
+        say("");
+        List<Entry> promised = plan.entries().stream().filter(Entry::isRestorable).toList();
+        if (promised.isEmpty()) {
+            return end(plan, "Nothing can be restored to this moment.", ToolsCommand.FAILED);
+        }
+        if (plan.losesMore(isMomentGiven) && !isSet(acceptLoss)) {
+            return end(
+                    plan,
+                    "Nothing was changed, because more is lost than the last minutes. Choose with --to or --table, or add --accept-loss.",
+                    ToolsCommand.FAILED);
+        }
+        if (isSet(dryRun)) {
+            return end(
+                    plan,
+                    "Nothing was changed. Without --dry-run, this restores "
+                            + count(promised)
+                            + ".",
+                    ToolsCommand.OK);
+        }
+        say(
+                "Restoring "
+                        + count(promised)
+                        + ". After an interruption, run the same command again.");
+        ClusterPlan last = run.restore(plan);
+        Set<String> keys = promised.stream().map(Entry::key).collect(Collectors.toSet());
+        List<Entry> done =
+                last.entries().stream()
+                        .filter(entry -> keys.contains(entry.key()) && entry.state() == State.DONE)
+                        .toList();
+        String restored = "Restored %s, as of %s.".formatted(count(done), plan.text("RestoreTime"));
+        return done.size() == promised.size()
+                ? end(last, restored, ToolsCommand.OK)
+                : end(
+                        last,
+                        "%s %d failed; run the command again to see what is left."
+                                .formatted(restored, promised.size() - done.size()),
+                        ToolsCommand.FAILED);
+    }
+
+    private int end(ClusterPlan plan, String verdict, int exitCode) {
+        say(verdict);
+        if (isSet(json)) {
+            out.println(plan.asJson());
+        }
+        return exitCode;
+    }
+
+    private static String count(List<Entry> entries) {
+        long backups = entries.stream().filter(Entry::isBackup).count();
+        long tables = entries.size() - backups;
+        return "%d table%s and %d backup%s"
+                .formatted(tables, tables == 1 ? "" : "s", backups, backups == 1 ? "" : "s");
+    }
+}
