@@ -113,7 +113,7 @@ public record Configuration(
     }
 
     /** Whether these nodes are a majority, and one of the successors as well if there are any. */
-    boolean isQuorum(Collection<NodeId> nodes) {
+    public boolean isQuorum(Collection<NodeId> nodes) {
         return isMajority(nodes, members) && (!isJoint() || isMajority(nodes, successors));
     }
 

@@ -184,7 +184,8 @@ class ConfigurationPageTest {
         new ToolsCommand(both, both).execute("--help");
         List<String> ofTools = subcommands(text.toString(StandardCharsets.UTF_8));
         List<String> all =
-                new ArrayList<>(List.of("start", "node", "certificates", "help", "version"));
+                new ArrayList<>(
+                        List.of("start", "node", "certificates", "verify", "help", "version"));
         all.addAll(ofTools);
         assertThat(subcommands(help())).containsExactlyInAnyOrderElementsOf(all);
         for (String launcher : List.of("../bin/programs", "../packaging/stator.cmd")) {

@@ -184,6 +184,11 @@ public final class StoreKey {
         return row.length >= ROW_BYTES && row[Long.BYTES] == PREPARED;
     }
 
+    /** Returns the key of the item that a {@linkplain #isPrepared prepared} row is about. */
+    public static PlacementKey keyOfPrepared(byte[] row) {
+        return new PlacementKey(Bytes.copyOf(row, ROW_BYTES, row.length));
+    }
+
     public static byte[] change(GroupId group, long lsn) {
         return row(group, CHANGE, lsn);
     }

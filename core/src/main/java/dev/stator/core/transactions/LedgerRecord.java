@@ -11,6 +11,7 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param items that it changes or checks, in the order of the request
  * @param sizes of these items before and after, from COMMITTED on; else empty
  */
-record LedgerRecord(
+public record LedgerRecord(
         String key,
         TransactionId attempt,
         State state,
@@ -55,12 +56,12 @@ record LedgerRecord(
 
     private static final int ID_BYTES = 2 * Long.BYTES;
 
-    LedgerRecord {
+    public LedgerRecord {
         items = List.copyOf(items);
         sizes = List.copyOf(sizes);
     }
 
-    enum State {
+    public enum State {
         BEGUN,
         COMMITTED,
         CANCELED,
@@ -68,7 +69,7 @@ record LedgerRecord(
     }
 
     /** An item of the transaction. */
-    record Participant(TableId table, PlacementKey key) {}
+    public record Participant(TableId table, PlacementKey key) {}
 
     LedgerRecord committed(List<Sizes> itsSizes, long nowMillis) {
         return new LedgerRecord(
@@ -82,6 +83,12 @@ record LedgerRecord(
 
     LedgerRecord finished(long nowMillis) {
         return new LedgerRecord(key, attempt, State.FINISHED, nowMillis, fingerprint, items, sizes);
+    }
+
+    /** Returns whether a table is the ledger. */
+    public static boolean isLedger(TableDescriptor table) {
+        return table.accountId().equals(TransactionLedger.ACCOUNT)
+                && table.name().equals(TransactionLedger.TABLE);
     }
 
     /** The key of a transaction that no client has named. */
@@ -152,7 +159,7 @@ record LedgerRecord(
     /**
      * @throws MalformedEncodingException if the item is not a record of the ledger
      */
-    static LedgerRecord of(Item item) {
+    public static LedgerRecord of(Item item) {
         BinaryReader id = new BinaryReader(bytes(item, ATTEMPT));
         TransactionId attempt = new TransactionId(id.readFixed64(), id.readFixed64());
         return new LedgerRecord(

@@ -25,6 +25,12 @@ final class Subcommands {
                                             "admin",
                                             "Shows the nodes, groups and partitions of a cluster, and changes its nodes."))),
                     new Group(
+                            "Stored data, without a cluster",
+                            List.of(
+                                    new Entry(
+                                            "verify",
+                                            "Checks stored data, and says what is restorable."))),
+                    new Group(
                             "Data, with any server of the API",
                             List.of(
                                     new Entry("import", "Brings the items of files into a table."),

@@ -68,4 +68,9 @@ public record EmbeddedConfig(
         return new EmbeddedConfig(
                 http, data, access, metrics, seed, asDynamoDbLocal, scrub, archive, mode);
     }
+
+    /** Returns the name of a zone's directory within the data directory. */
+    public static String directoryOf(String zone) {
+        return "zone-" + zone;
+    }
 }

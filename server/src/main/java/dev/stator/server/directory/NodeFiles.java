@@ -57,8 +57,8 @@ import org.slf4j.LoggerFactory;
  * empty store is in memory. Files from an earlier role stay untouched.
  */
 public final class NodeFiles implements AutoCloseable {
-    static final String WAL_DIRECTORY = "wal";
-    static final String STORE_DIRECTORY = "store";
+    public static final String WAL_DIRECTORY = "wal";
+    public static final String STORE_DIRECTORY = "store";
     static final String CHANGES_DIRECTORY = "changes";
     static final String BACKLOG_DIRECTORY = "backlog";
     private static final String RESERVE_DIRECTORY = "reserve";

@@ -73,7 +73,7 @@ final class ZoneDirectories {
     }
 
     Path directory(String zone) {
-        return root().resolve("zone-" + zone);
+        return root().resolve(EmbeddedConfig.directoryOf(zone));
     }
 
     private Path root() {

@@ -1,5 +1,6 @@
 package dev.stator.server.node;
 
+import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -13,7 +14,6 @@ import java.util.Optional;
 /** Describes the system group as it begins: on the first three founders with the role storage. */
 final class SystemReplica {
     private static final int MEMBERS = 3;
-    private static final long TABLE_ID = 0;
 
     private SystemReplica() {}
 
@@ -26,7 +26,8 @@ final class SystemReplica {
                         .toList();
         return members.stream().anyMatch(member -> member.node().equals(plan.self()))
                 ? Optional.of(
-                        new ReplicaDescriptor(GroupId.SYSTEM, TABLE_ID, KeyRange.ALL, members))
+                        new ReplicaDescriptor(
+                                GroupId.SYSTEM, SystemItems.TABLE, KeyRange.ALL, members))
                 : Optional.empty();
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -65,6 +66,35 @@ final class DirectoryLock implements AutoCloseable {
             if (!held) {
                 HELD.remove(file);
             }
+        }
+    }
+
+    /**
+     * Keeps nodes out of a directory without writing to it. Other processes may share it too.
+     *
+     * @return empty if the directory has no lock file, so that no node has it
+     */
+    static Optional<DirectoryLock> share(Path directory) throws IOException {
+        Path file = directory.toRealPath().resolve(FILE_NAME);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        if (!HELD.add(file)) {
+            throw new DirectoryLockedException(directory.toString(), self());
+        }
+        FileChannel channel = null;
+        try {
+            channel = FileChannel.open(file, StandardOpenOption.READ);
+            if (channel.tryLock(0, Long.MAX_VALUE, true) == null) {
+                throw new DirectoryLockedException(directory.toString(), holder(file));
+            }
+            return Optional.of(new DirectoryLock(file, channel, null));
+        } catch (IOException e) {
+            HELD.remove(file);
+            if (channel != null) {
+                channel.close();
+            }
+            throw e;
         }
     }
 

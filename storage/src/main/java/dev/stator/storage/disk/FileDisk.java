@@ -203,7 +203,7 @@ public final class FileDisk implements Disk {
         return directory.toString();
     }
 
-    private static final class ChannelFile implements DiskFile {
+    static final class ChannelFile implements DiskFile {
         private final String name;
         private final FileChannel channel;
         private final boolean writesAreDurable;

@@ -100,6 +100,9 @@ public final class RocksPartitionStore implements PartitionStore {
         this.throttle = new RocksThrottle(db, items, positionsFamily, settings, directory);
         this.fileSize = new RocksFileSize(db, items, settings.database.maxOpenFiles());
         this.tombstones = new TombstoneCompactor(db, items, throttle, guard);
+        if (isReadOnly) {
+            tombstones.cancel();
+        }
         this.scans = new RocksScans(db, items, tombstones);
         this.diskSpace = new RocksSpace(db, families, settings, directory, new Reclaiming());
     }

@@ -2,7 +2,6 @@ package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
-import dev.stator.core.store.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +17,6 @@ import java.util.List;
  * <p>Steps and batches must not overlap in time.
  */
 final class Salvage implements AutoCloseable {
-    /** The store's writes wait for one step. */
-    private static final int STEP_BYTES = 1 << 20;
-
     /** Nothing reads the new store before it is opened again. */
     private static final long CACHE_BYTES = 1 << 20;
 
@@ -29,8 +25,6 @@ final class Salvage implements AutoCloseable {
     private final RocksPartitionStore damaged;
     private final RocksPartitionStore sound;
     private byte[] cursor = {};
-    private final List<StoreWrite> rows = new ArrayList<>();
-    private long rowBytes;
 
     /**
      * @param directory of the new store
@@ -63,66 +57,18 @@ final class Salvage implements AutoCloseable {
         sound.write(batches);
     }
 
-    /** Copies the next rows, and returns whether there may be more. */
+    /**
+     * Copies the next rows, and returns whether there may be more. The store's writes wait
+     * meanwhile.
+     */
     boolean step() throws IOException {
-        if (!takeUpTo(DamageSearch.END) && rows.isEmpty()) {
-            passDamage();
-        }
-        sound.amend(rows, sound.holes());
-        rows.clear();
-        rowBytes = 0;
+        SoundRows step = SoundRows.read(damaged, new StoreRange(cursor, DamageSearch.END));
+        Holes holes = sound.holes();
+        sound.amend(
+                List.copyOf(step.rows()),
+                step.lostTo().map(to -> holes.with(new StoreRange(step.end(), to))).orElse(holes));
+        cursor = step.next();
         return Arrays.compareUnsigned(cursor, DamageSearch.END) < 0;
-    }
-
-    private void take(byte[] key, byte[] value) {
-        rows.add(new StoreWrite.Put(key, value));
-        rowBytes += key.length + value.length;
-        cursor = StoreRange.after(key);
-    }
-
-    /** Takes rows until the step is full, and returns false where damage comes first. */
-    private boolean takeUpTo(byte[] end) throws IOException {
-        try {
-            damaged.scanStored(
-                    new StoreRange(cursor, end),
-                    (key, value) -> {
-                        take(key, value);
-                        return rowBytes < STEP_BYTES;
-                    });
-        } catch (CorruptStoreException e) {
-            return false;
-        }
-        if (rowBytes < STEP_BYTES) {
-            cursor = end;
-        }
-        return true;
-    }
-
-    /** Other files may have rows before the damaged block; the next step then meets it again. */
-    private void passDamage() throws IOException {
-        StoreRange lost = new DamageSearch(damaged::scanStored).firstFrom(cursor);
-        takeUpTo(lost.from());
-        if (rows.isEmpty()) {
-            byte[] from = cursor;
-            if (takesAlone(from)) {
-                from = StoreRange.after(from);
-            }
-            sound.amend(List.of(), sound.holes().with(new StoreRange(from, lost.to())));
-            cursor = lost.to();
-        }
-    }
-
-    /** A scan of a block's last key looks into the next block, and a get does not. */
-    private boolean takesAlone(byte[] key) throws IOException {
-        try {
-            byte[] value = damaged.get(key);
-            if (value != null) {
-                take(key, value);
-            }
-            return true;
-        } catch (CorruptStoreException e) {
-            return false;
-        }
     }
 
     /** Copies the rows from this key on once more. */

@@ -28,7 +28,17 @@ final class SegmentReader {
 
     /** Fails where the file is not that segment. */
     SegmentReader(DiskFile file, UUID node, long number) throws IOException {
-        this.reused = Segment.checkHeader(file, node, number);
+        this(file, node, number, Segment.checkHeader(file, node, number));
+    }
+
+    /** Reads a segment whose header may be damaged. Its frames still prove whose they are. */
+    static SegmentReader ignoringHeader(DiskFile file, UUID node, long number) throws IOException {
+        return new SegmentReader(file, node, number, true);
+    }
+
+    private SegmentReader(DiskFile file, UUID node, long number, boolean reused)
+            throws IOException {
+        this.reused = reused;
         this.file = file;
         this.format = new FrameFormat(node, number);
         this.size = file.size();
@@ -69,14 +79,32 @@ final class SegmentReader {
 
     /** Whether a valid sync point or seal begins at any byte from the given offset on. */
     boolean hasSyncPointFrom(long from) throws IOException {
+        return syncPointFrom(from) >= 0;
+    }
+
+    /**
+     * Returns the offset of a valid frame behind an invalid one: the next frame if only the payload
+     * is damaged, else the next sync point. It is negative where no sync point follows.
+     */
+    long frameAfterDamageAt(long offset) throws IOException {
+        long syncPoint = syncPointFrom(offset);
+        if (syncPoint < 0 || !isLoaded(offset, FrameFormat.HEADER_BYTES)) {
+            return syncPoint;
+        }
+        int length = FrameFormat.payloadLength(window, (int) (offset - windowStart));
+        long next = offset + FrameFormat.HEADER_BYTES + length;
+        return length >= 0 && next < syncPoint && frameAt(next) != null ? next : syncPoint;
+    }
+
+    private long syncPointFrom(long from) throws IOException {
         for (long offset = from; isLoaded(offset, FrameFormat.HEADER_BYTES); offset++) {
             int index = (int) (offset - windowStart);
             if (FrameFormat.maySyncPoint(window, index)
                     && format.isValid(window, index, 0, offset)) {
-                return true;
+                return offset;
             }
         }
-        return false;
+        return -1;
     }
 
     /** Whether behind the end of the log the file may hold what it held as another segment. */

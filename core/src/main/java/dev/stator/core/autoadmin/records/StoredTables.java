@@ -130,7 +130,8 @@ final class StoredTables {
         return incompleteBefore.contains(version);
     }
 
-    private Optional<Stored> joined(TableRecord record, Item item) {
+    /** Returns a record with its partitions, or empty if a part was not added. */
+    Optional<Stored> joined(TableRecord record, Item item) {
         List<PartName> pageNames = PartItems.pagesOf(record.id(), item);
         if (pageNames.isEmpty()) {
             return Optional.of(new Stored(record, TableParts.NONE));

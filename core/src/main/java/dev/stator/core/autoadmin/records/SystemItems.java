@@ -64,6 +64,9 @@ import org.jspecify.annotations.Nullable;
  * unknown outcome took effect.
  */
 public final class SystemItems {
+    /** The id of the table whose only partition is the system group. */
+    public static final long TABLE = 0;
+
     static final String PARTITION_KEY = "pk";
     static final String SORT_KEY = "sk";
     public static final List<String> KEY_NAMES = List.of(PARTITION_KEY, SORT_KEY);

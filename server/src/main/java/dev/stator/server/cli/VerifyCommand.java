@@ -1,0 +1,67 @@
+package dev.stator.server.cli;
+
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailures;
+import dev.stator.server.recover.DirectoryVerification;
+import dev.stator.server.recover.Progress;
+import dev.stator.server.recover.Report;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** {@code stator verify}: checks stored data without a cluster, and changes nothing. */
+final class VerifyCommand implements Callable<Integer> {
+    private final Console console;
+
+    private final PositionalParamSpec places =
+            PositionalParamSpec.builder()
+                    .type(List.class)
+                    .auxiliaryTypes(String.class)
+                    .arity("1..*")
+                    .required(true)
+                    .paramLabel("PLACE")
+                    .description(
+                            "The data directory of a stopped node or of 'stator start'. Several"
+                                    + " directories of one cluster are judged together.")
+                    .build();
+
+    VerifyCommand(Console console) {
+        this.console = console;
+    }
+
+    CommandSpec spec() {
+        CommandSpec spec =
+                SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this))
+                        .name("verify")
+                        .addPositional(places);
+        spec.usageMessage()
+                .header("Checks stored data, and says what is wrong and what is restorable.", "")
+                .footer(
+                        "",
+                        "Example:",
+                        "  stator verify /var/lib/stator",
+                        "",
+                        "Exit codes: 0 sound, 1 something is wrong, 2 wrong flags, 4 a node runs in the directory,",
+                        "5 a later version has written it, 6 no permission.",
+                        "");
+        return spec;
+    }
+
+    @Override
+    public Integer call() throws StartException {
+        List<String> given = places.getValue();
+        try {
+            boolean isSound =
+                    DirectoryVerification.run(
+                            given.stream().map(Path::of).toList(),
+                            new Report(console.out()::println),
+                            new Progress(console::note));
+            return (isSound ? ExitCode.OK : ExitCode.FAILED).number();
+        } catch (IOException e) {
+            return console.fail(ExitCode.FAILED, StartFailures.describe(e)).number();
+        }
+    }
+}

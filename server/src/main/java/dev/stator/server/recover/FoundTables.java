@@ -1,0 +1,97 @@
+package dev.stator.server.recover;
+
+import dev.stator.core.autoadmin.records.SystemItems;
+import dev.stator.core.autoadmin.records.SystemTables;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.transactions.LedgerRecord;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableStatus;
+import dev.stator.server.recover.Finding.Kind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The tables of the stopped nodes, as the system group and the replicas name them. */
+final class FoundTables {
+    private final List<FoundTable> tables = new ArrayList<>();
+    private final List<Finding> findings = new ArrayList<>();
+    private final OpenTransactions transactions;
+
+    FoundTables(StoppedNodes nodes, Progress progress) throws IOException {
+        progress.begin("reading the list of tables");
+        KnownGroups groups = new KnownGroups(nodes.all());
+        SystemTables system = new SystemTables();
+        TableItems items = new TableItems(groups.piecesOf(SystemItems.TABLE));
+        items.read(system::add, progress);
+        findings.addAll(items.findings());
+        Set<Long> named = new HashSet<>(List.of(SystemItems.TABLE));
+        system.dropped().forEach(record -> addIds(record, named));
+        List<Piece> ledger = List.of();
+        for (TableRecord record : system.live()) {
+            TableDescriptor table = record.table();
+            addIds(record, named);
+            groups.add(table);
+            List<Piece> pieces = groups.piecesOf(table.id().value());
+            if (LedgerRecord.isLedger(table)) {
+                ledger = pieces;
+            } else if (table.status() == TableStatus.DELETING || table.isClosed()) {
+                String why =
+                        table.isClosed() ? "a job was still filling it" : "it was being deleted";
+                findings.add(
+                        new Finding(
+                                Kind.NOTE,
+                                "%s/%s is left out: %s"
+                                        .formatted(table.accountId(), table.name(), why)));
+            } else {
+                tables.add(new FoundTable(table.id(), Optional.of(record), pieces));
+            }
+        }
+        // Where the list is certain, the other replicas are those of deleted tables.
+        if (findings.stream().anyMatch(it -> it.isLoss() || it.kind() == Kind.UNCONFIRMED)) {
+            groups.presentTables().stream()
+                    .filter(id -> !named.contains(id))
+                    .map(id ->
+                            new FoundTable(new TableId(id), Optional.empty(), groups.piecesOf(id)))
+                    .forEach(tables::add);
+        }
+        tables.sort(Comparator.comparing(FoundTable::toString));
+        transactions = new OpenTransactions(tables, ledger, progress);
+    }
+
+    private static void addIds(TableRecord record, Set<Long> ids) {
+        record.table().partitionsByOwner().keySet().forEach(id -> ids.add(id.value()));
+    }
+
+    /** Returns the tables by account and name. */
+    List<FoundTable> all() {
+        return tables;
+    }
+
+    /** Returns what the list of tables may lack. */
+    List<Finding> findings() {
+        return findings;
+    }
+
+    /** Reads a table, and returns its part of the report. */
+    Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
+            throws IOException {
+        progress.begin("reading " + table);
+        TableItems items = new TableItems(table.pieces(), transactions.committed());
+        items.read(receiver, progress);
+        List<Finding> all = items.findings();
+        all.addAll(transactions.findingsOf(table.id()));
+        if (table.record().isEmpty()) {
+            all.add(
+                    new Finding(
+                            Kind.MISSING,
+                            "its name and settings; it may also be a global index, the ledger of"
+                                    + " transactions or a deleted table"));
+        }
+        return new Report.Section(table, items.count(), all);
+    }
+}

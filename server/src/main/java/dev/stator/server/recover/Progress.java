@@ -1,0 +1,47 @@
+package dev.stator.server.recover;
+
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Says what a long command is doing, at most once in five seconds. */
+public final class Progress {
+    private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Consumer<String> lines;
+    private long lastLineNanos = System.nanoTime();
+    private String doing = "";
+
+    public Progress(Consumer<String> lines) {
+        this.lines = lines;
+    }
+
+    void begin(String step) {
+        doing = step;
+        if (isDue()) {
+            lines.accept(step);
+        }
+    }
+
+    /**
+     * @param share how much of the step is done, from 0 to 1; NaN if that is unknown
+     */
+    void now(double share, long count) {
+        if (isDue()) {
+            String percent = Double.isNaN(share) ? "" : Math.round(100 * share) + " %, ";
+            lines.accept(String.format(Locale.ROOT, "%s: %s%,d so far", doing, percent, count));
+        }
+    }
+
+    /** Says something at once. */
+    void note(String line) {
+        lines.accept(line);
+    }
+
+    private boolean isDue() {
+        long nowNanos = System.nanoTime();
+        boolean isDue = nowNanos - lastLineNanos >= LINE_NANOS;
+        lastLineNanos = isDue ? nowNanos : lastLineNanos;
+        return isDue;
+    }
+}

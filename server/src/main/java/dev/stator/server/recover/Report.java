@@ -1,0 +1,75 @@
+package dev.stator.server.recover;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Prints what was found, and keeps the totals. */
+public final class Report {
+    private final Consumer<String> out;
+    private final Set<Finding.Kind> kinds = EnumSet.noneOf(Finding.Kind.class);
+    private long tables;
+    private long items;
+    private boolean hasLoss;
+
+    /** What reading a table has found. */
+    record Section(FoundTable table, long items, List<Finding> findings) {}
+
+    /**
+     * @param out takes lines without control characters
+     */
+    public Report(Consumer<String> out) {
+        this.out = out;
+    }
+
+    void add(StoppedNodes nodes, FoundTables found) {
+        nodes.all().forEach(node -> add(node.describe(), node.findings()));
+        add("the list of tables: " + Finding.count(found.all().size(), "table"), found.findings());
+    }
+
+    void add(Section section) {
+        tables++;
+        items += section.items();
+        add(section.table() + ": " + Finding.count(section.items(), "item"), section.findings());
+    }
+
+    private void add(String heading, List<Finding> findings) {
+        print(heading);
+        for (Finding finding : findings) {
+            print("  " + finding);
+            kinds.add(finding.kind());
+            hasLoss |= finding.isLoss();
+        }
+    }
+
+    /** Prints the totals behind a word such as "recovered". */
+    void finish(String verb) {
+        String verdict = "every acknowledged write is there";
+        if (hasLoss) {
+            verdict = "something is missing, stale or torn, as listed above";
+        } else if (kinds.contains(Finding.Kind.UNCONFIRMED)) {
+            verdict = "no loss is known, but other nodes may have later writes";
+        }
+        print(
+                "%s %s with %s: %s"
+                        .formatted(
+                                verb,
+                                Finding.count(tables, "table"),
+                                Finding.count(items, "item"),
+                                verdict));
+    }
+
+    private void print(String line) {
+        out.accept(line.replaceAll("\\p{Cc}", " "));
+    }
+
+    /** Returns whether something is missing, stale or torn. */
+    public boolean hasLoss() {
+        return hasLoss;
+    }
+
+    public boolean hasDamage() {
+        return kinds.contains(Finding.Kind.DAMAGED);
+    }
+}

@@ -1,0 +1,87 @@
+package dev.stator.server.recover;
+
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.store.StoreValue;
+import dev.stator.model.Item;
+import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.storage.store.ReadOnlyStore;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+
+/** Reads all items of a table in the order of their keys, and tells what they may lack. */
+final class TableItems {
+    private final List<Piece> pieces;
+    private final Overlay committed;
+    private final Coverage coverage = new Coverage();
+    private long count;
+    private long newestMicros;
+
+    /** Takes the items. */
+    interface Receiver {
+        void take(Item item) throws IOException;
+    }
+
+    /**
+     * @param committed the changes of transactions that were committed and not finished
+     */
+    TableItems(List<Piece> pieces, Overlay committed) {
+        this.pieces = pieces;
+        this.committed = committed;
+    }
+
+    /** Reads a table in which no transaction takes part. */
+    TableItems(List<Piece> pieces) {
+        this(pieces, new Overlay(ReadOnlyStore.ALL_KEYS, 0));
+    }
+
+    void read(Receiver receiver, Progress progress) throws IOException {
+        for (Piece piece : pieces) {
+            PieceReader reader = new PieceReader(piece, coverage);
+            for (var next = reader.next(); next.isPresent(); next = reader.next()) {
+                Page page = next.get();
+                committed.changesOf(page.keys()).forEach(page::apply);
+                for (StoreValue value : page.rows().values()) {
+                    take(value, receiver);
+                }
+                progress.now(Coverage.shareBelow(page.keys().to(), piece.tableId()), count);
+            }
+        }
+    }
+
+    private void take(StoreValue value, Receiver receiver) throws IOException {
+        try {
+            StoredItem stored = StoredItem.parse(value);
+            receiver.take(stored.item());
+            newestMicros = Math.max(newestMicros, stored.timestampMicros());
+            count++;
+        } catch (MalformedEncodingException e) {
+            coverage.undecodable();
+        }
+    }
+
+    long count() {
+        return count;
+    }
+
+    /** Returns what the items that were read may lack. */
+    List<Finding> findings() {
+        List<Finding> all = coverage.findings();
+        long unconfirmed = pieces.stream().filter(piece -> !piece.isConfirmed()).count();
+        if (unconfirmed > 0) {
+            all.add(
+                    new Finding(
+                            Finding.Kind.UNCONFIRMED,
+                            "other nodes may have later writes of %d of %s%s"
+                                    .formatted(
+                                            unconfirmed,
+                                            Finding.count(pieces.size(), "partition"),
+                                            count == 0
+                                                    ? ""
+                                                    : "; the newest item here was written at "
+                                                            + Instant.ofEpochMilli(
+                                                                    newestMicros / 1_000))));
+        }
+        return all;
+    }
+}
