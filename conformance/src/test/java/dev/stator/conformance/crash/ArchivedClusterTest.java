@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.conformance.clients.AccountContents;
 import dev.stator.conformance.clients.KeyedTable;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
@@ -13,12 +14,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +29,15 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Three processes archive into MinIO with a key, while the store and a node fail. */
+/**
+ * Three processes archive into MinIO with a key, while the store and a node fail. Then comes the
+ * drill of docs/operate/disasters.md: every disk goes, and a new cluster gets all from MinIO.
+ */
 class ArchivedClusterTest {
     private static final KeyedTable TABLE = new KeyedTable("songs", "p");
     private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final String PLACE = "s3://" + Minio.BUCKET + "/here";
+    private static final String ACCOUNT = "222222222222";
     private static final int KEYS = 12;
     private static final String ZSTANDARD_MAGIC =
             new String(HexFormat.of().parseHex("28b52ffd"), ISO_8859_1);
@@ -41,23 +49,16 @@ class ArchivedClusterTest {
     private record Moment(Instant time, Map<String, String> items) {}
 
     @Test
-    void momentsBeforeAndDuringAnOutageOfTheStoreAreRestored() throws Exception {
-        List<String> options = new ArrayList<>(Minio.JAVA_OPTIONS);
-        options.add("-Dstator.archiveUploadMillis=300");
-        options.add("-Dstator.archiveSettleMillis=1000");
-        ThreeProcesses cluster = new ThreeProcesses(directory, options.toArray(String[]::new));
-        Files.writeString(directory.resolve("key"), "5a".repeat(32));
+    void momentsOfAnOutageAreRestoredAndSoIsTheWholeClusterWhenEveryDiskIsGone() throws Exception {
+        ThreeProcesses cluster = clusterIn("old");
         try (Minio minio = new Minio(directory.resolve("minio"));
-                DynamoDbClient client = cluster.client("beta")) {
-            for (String name : ThreeProcesses.NAMES) {
-                cluster.startWith(
-                        name,
-                        "archive: s3://%s/here\narchiveEndpoint: %s\narchiveKeyFile: key"
-                                .formatted(Minio.BUCKET, minio.endpoint()));
-            }
+                DynamoDbClient client = cluster.client("beta");
+                DynamoDbClient other = AccountContents.client(cluster.endpoint("beta"), ACCOUNT)) {
+            start(cluster, minio);
             cluster.createTable(TABLE);
             patiently()
                     .until(() -> cluster.tool("admin", "archive").matches("(?s).*songs +1 +2.*"));
+            AccountContents.createOrders(other, ACCOUNT);
             Moment before = write(client, 1);
 
             minio.kill();
@@ -70,8 +71,72 @@ class ArchivedClusterTest {
             assertRestores(cluster, client, before, "before");
             assertRestores(cluster, client, during, "during");
             assertThat(cluster.tool("admin", "archive")).doesNotContain("gap", "was left");
+
+            AccountContents.writeOrders(other, "last");
+            Instant last = write(client, 4).time();
+            patiently()
+                    .until(() ->
+                            AccountContents.hasReached(
+                                    cluster.tool("admin", "archive", "--json"), last));
+            List<List<String>> contents =
+                    List.of(AccountContents.of(client), AccountContents.of(other));
             cluster.kill("beta", "gamma");
             assertEncrypted(minio.store(Minio.BUCKET, "here/"));
+            deleteAll(directory.resolve("old"));
+
+            assertRestoresCluster(minio, contents);
+        } finally {
+            cluster.stop();
+        }
+    }
+
+    private ThreeProcesses clusterIn(String name) throws IOException {
+        List<String> options = new ArrayList<>(Minio.JAVA_OPTIONS);
+        options.add("-Dstator.archiveUploadMillis=300");
+        options.add("-Dstator.archiveSettleMillis=1000");
+        Path own = Files.createDirectory(directory.resolve(name));
+        Files.writeString(own.resolve("key"), "5a".repeat(32));
+        return new ThreeProcesses(own, options.toArray(String[]::new));
+    }
+
+    private static void start(ThreeProcesses cluster, Minio minio) throws IOException {
+        for (String name : ThreeProcesses.NAMES) {
+            cluster.startWith(
+                    name,
+                    "archive: %s\narchiveEndpoint: %s\narchiveKeyFile: key"
+                            .formatted(PLACE, minio.endpoint()));
+        }
+    }
+
+    private static void deleteAll(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    /**
+     * @param contents of the default account and of the other one
+     */
+    private void assertRestoresCluster(Minio minio, List<List<String>> contents) throws Exception {
+        ObjectStore store = minio.store(Minio.BUCKET, "here/");
+        List<ObjectStore.Listed> objects = store.list("", "", ObjectStore.LIST_MAX);
+        String oldFolder = objects.getFirst().name().replaceFirst("/.*", "/");
+        ThreeProcesses cluster = clusterIn("new");
+        try (DynamoDbClient client = AccountContents.client(cluster.endpoint("gamma"), "any");
+                DynamoDbClient other = AccountContents.client(cluster.endpoint("gamma"), ACCOUNT)) {
+            start(cluster, minio);
+            patiently()
+                    .until(() ->
+                            cluster.tool("admin", "archive", "--json").contains("\"Manifest\""));
+
+            assertThat(cluster.tool("admin", "restore-cluster", "--from", PLACE))
+                    .contains("Restored 4 tables");
+
+            assertThat(List.of(AccountContents.of(client), AccountContents.of(other)))
+                    .isEqualTo(contents);
+            assertThat(store.list(oldFolder, "", ObjectStore.LIST_MAX)).isEqualTo(objects);
         } finally {
             cluster.stop();
         }

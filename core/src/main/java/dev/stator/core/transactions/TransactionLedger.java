@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All changes of a record are conditional and may be made twice; so one whose outcome is unknown
  * is made again.
  */
-final class TransactionLedger {
+public final class TransactionLedger {
     /** Not the form of an account's number, so that no client can have it. */
-    static final String ACCOUNT = "stator";
+    public static final String ACCOUNT = "stator";
 
     static final String TABLE = "transactions";
 

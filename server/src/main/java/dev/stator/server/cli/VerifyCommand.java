@@ -1,5 +1,6 @@
 package dev.stator.server.cli;
 
+import dev.stator.server.config.ConfigException;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.recover.DirectoryVerification;
@@ -15,13 +16,13 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** {@code stator verify}: checks stored data without a cluster, and changes nothing. */
 final class VerifyCommand implements Callable<Integer> {
     private final Console console;
+    private final ArchiveVerification archive;
 
     private final PositionalParamSpec places =
             PositionalParamSpec.builder()
                     .type(List.class)
                     .auxiliaryTypes(String.class)
-                    .arity("1..*")
-                    .required(true)
+                    .arity("0..*")
                     .paramLabel("PLACE")
                     .description(
                             "The data directory of a stopped node or of 'stator start'. Several"
@@ -30,6 +31,7 @@ final class VerifyCommand implements Callable<Integer> {
 
     VerifyCommand(Console console) {
         this.console = console;
+        this.archive = new ArchiveVerification(console);
     }
 
     CommandSpec spec() {
@@ -37,12 +39,14 @@ final class VerifyCommand implements Callable<Integer> {
                 SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this))
                         .name("verify")
                         .addPositional(places);
+        archive.addTo(spec);
         spec.usageMessage()
                 .header("Checks stored data, and says what is wrong and what is restorable.", "")
                 .footer(
                         "",
-                        "Example:",
+                        "Examples:",
                         "  stator verify /var/lib/stator",
+                        "  stator verify --archive s3://backups/stator --archive-key-file archive.key",
                         "",
                         "Exit codes: 0 sound, 1 something is wrong, 2 wrong flags, 4 a node runs in the directory,",
                         "5 a later version has written it, 6 no permission.",
@@ -53,6 +57,13 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws StartException {
         List<String> given = places.getValue();
+        if (archive.isAsked() == (given != null)) {
+            throw new ConfigException(
+                    "name either data directories or an archive, with --archive; see 'stator verify --help'");
+        }
+        if (given == null) {
+            return archive.run().number();
+        }
         try {
             boolean isSound =
                     DirectoryVerification.run(

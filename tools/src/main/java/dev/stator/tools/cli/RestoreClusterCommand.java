@@ -60,7 +60,9 @@ final class RestoreClusterCommand implements Callable<Integer> {
                     .build();
     private final OptionSpec dryRun = flag("--dry-run", "Print the plan, and change nothing.");
     private final OptionSpec acceptLoss =
-            flag("--accept-loss", "Go on although the plan loses more than the last minutes.");
+            flag(
+                    "--accept-loss",
+                    "Go on although the archive is damaged, or more is lost than the last minutes.");
     private final OptionSpec noCheck =
             flag(
                     "--no-check",
@@ -170,7 +172,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
         if (plan.losesMore(isMomentGiven) && !isSet(acceptLoss)) {
             return end(
                     plan,
-                    "Nothing was changed, because more is lost than the last minutes. Choose with --to or --table, or add --accept-loss.",
+                    "Nothing was changed, because of the loss or damage above. Choose with --to or --table, or add --accept-loss.",
                     ToolsCommand.FAILED);
         }
         if (isSet(dryRun)) {

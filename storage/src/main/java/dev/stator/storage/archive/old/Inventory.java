@@ -6,6 +6,7 @@ import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.transactions.TransactionLedger;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.State;
 import dev.stator.core.wire.ClusterRestore.Summary;
@@ -166,9 +167,11 @@ public final class Inventory {
     }
 
     private static boolean isChosen(TableDescriptor table, List<String> names) {
-        return names.isEmpty()
-                || names.contains(table.name())
-                || names.contains(SystemItems.sortKey(table.accountId(), table.name()));
+        // At any moment each transaction is whole or absent, so a new cluster needs no old ledger.
+        return !table.accountId().equals(TransactionLedger.ACCOUNT)
+                && (names.isEmpty()
+                        || names.contains(table.name())
+                        || names.contains(SystemItems.sortKey(table.accountId(), table.name())));
     }
 
     private static void checkFound(List<String> names, List<Planned> entries)
@@ -204,9 +207,18 @@ public final class Inventory {
         if (closed.isPresent()) {
             return planned(record, State.LEFT_OUT, closed.get());
         }
-        return momentsOf(record.id()).contains(atMillis)
-                ? planned(record, State.READY, "")
-                : planned(record, State.LOST, "the archive has " + momentsOf(record) + " of it");
+        if (momentsOf(record.id()).contains(atMillis)) {
+            return planned(record, State.READY, "");
+        }
+        if (record.status() == TableStatus.CREATING) {
+            return planned(record, State.LEFT_OUT, "it was still being created");
+        }
+        return planned(
+                record,
+                State.LOST,
+                histories.containsKey(record.id())
+                        ? "the archive has of it: " + momentsOf(record)
+                        : "it was not archived");
     }
 
     private Planned planned(TableRecord record, State state, String detail) {

@@ -160,8 +160,9 @@ public final class OldArchive implements AutoCloseable {
         } else if (fold == null && !isCurrent) {
             fold = beginFold(nowMicros);
         } else if (fold != null && !fold.step()) {
-            finish(fold);
+            LastFold done = fold;
             fold = null;
+            finish(done);
         }
     }
 
@@ -259,6 +260,7 @@ public final class OldArchive implements AutoCloseable {
             mustLoad = true;
             return;
         }
+        List<String> notes = notes(done);
         var _ = new Manifests(epoch).publish(manifest);
         List<String> damage = new ArrayList<>(manifestDamage);
         findings.forEach(finding -> damage.add(finding.detail()));
@@ -271,7 +273,7 @@ public final class OldArchive implements AutoCloseable {
                     "the log objects that were never folded are too many, and the last are left out");
         }
         long writtenMillis = Place.timeOf(published).toEpochMilli();
-        view = new View(old, epoch, manifest, writtenMillis, damage, notes(done));
+        view = new View(old, epoch, manifest, writtenMillis, damage, notes);
         deleteAllBut(manifest);
         folds = 0;
         isCurrent = true;
@@ -282,8 +284,11 @@ public final class OldArchive implements AutoCloseable {
                 .noneMatch(known -> known.closed().equals(finding.closed()));
     }
 
-    private List<String> notes(LastFold done) {
+    private List<String> notes(LastFold done) throws IOException {
         List<String> notes = new ArrayList<>();
+        if (checks) {
+            checkFallback().ifPresent(notes::add);
+        }
         if (done.unfolded() > 0) {
             notes.add("log objects that were not folded yet, and are included: " + done.unfolded());
         }
@@ -302,6 +307,18 @@ public final class OldArchive implements AutoCloseable {
                                                     Epoch.digits(other.epoch().number()))));
         }
         return notes;
+    }
+
+    /** Returns what is wrong with the manifest that would stand in for a damaged latest one. */
+    private Optional<String> checkFallback() throws IOException {
+        try {
+            var _ = new Manifests(stored).read(published.head().number() - 1);
+        } catch (DamagedObjectException e) {
+            return Optional.of(e.getMessage() + "; a later manifest has replaced it");
+        } catch (MissingObjectException _) {
+            // The archivist has deleted it, or the latest manifest is the first.
+        }
+        return Optional.empty();
     }
 
     /** A reader of the view before goes on with the new manifest. */

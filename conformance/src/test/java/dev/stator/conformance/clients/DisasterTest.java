@@ -1,0 +1,246 @@
+package dev.stator.conformance.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.stator.server.config.ArchiveLocation;
+import dev.stator.server.config.ArchiveSettings;
+import dev.stator.tools.cli.ToolsCommand;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.OperationType;
+import software.amazon.awssdk.services.dynamodb.model.Shard;
+import software.amazon.awssdk.services.dynamodb.model.ShardIteratorType;
+import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
+
+/** The choices and refusals of {@code restore-cluster}, and {@code verify}, on a directory. */
+class DisasterTest {
+    private static final String FIRST = "123456789012";
+    private static final String SECOND = "222222222222";
+    private static final KeyedTable LATE = new KeyedTable("late", "p");
+
+    @TempDir private static Path directory;
+
+    private static Path archive;
+    private static Instant early;
+    private static List<String> earlyItems;
+    private static List<String> lastContents;
+    private static Stator stator;
+
+    @BeforeAll
+    static void loseACluster() throws Exception {
+        archive = directory.resolve("archive");
+        Files.writeString(directory.resolve("key"), "5a".repeat(32));
+        try (Stator old = start("old", archive);
+                DynamoDbClient first = old.client();
+                DynamoDbClient second = AccountContents.client(old.endpoint(), SECOND)) {
+            AccountContents.createOrders(first, FIRST);
+            AccountContents.createOrders(second, SECOND);
+            AccountContents.writeOrders(second, "early");
+            earlyItems = AccountContents.items(second, AccountContents.ORDERS, null);
+            early = settle(old, first);
+            AccountContents.writeOrders(second, "late");
+            AccountContents.writeOrders(first, "late");
+            LATE.createAndWait(first);
+            var _ = settle(old, first);
+            await().until(() ->
+                    AccountContents.items(first, AccountContents.ORDERS, "global").size()
+                            == earlyItems.size());
+            lastContents = AccountContents.of(first);
+        }
+        stator = start("new", directory.resolve("new-archive"));
+    }
+
+    private static Stator start(String name, Path place) throws Exception {
+        return Stator.start(
+                directory.resolve(name),
+                new ArchiveSettings(
+                        Optional.of(new ArchiveLocation.Directory(place)),
+                        Optional.empty(),
+                        Optional.of(directory.resolve("key")),
+                        Optional.empty(),
+                        Optional.empty()));
+    }
+
+    /** Returns the present, once the archive has it. Asking for a window makes the nodes upload. */
+    private static Instant settle(Stator old, DynamoDbClient client) {
+        Instant now = Instant.now().plusMillis(1);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> {
+                    client.describeContinuousBackups(
+                            request -> request.tableName(AccountContents.ORDERS));
+                    return AccountContents.hasReached(admin(old, 0, "archive", "--json"), now);
+                });
+        return now;
+    }
+
+    @AfterAll
+    static void stop() {
+        stator.close();
+    }
+
+    private static String admin(Stator server, int exitCode, String... words) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        PrintStream printed = new PrintStream(out, true, UTF_8);
+        List<String> all = new ArrayList<>(List.of("admin"));
+        all.addAll(List.of(words));
+        all.addAll(List.of("--endpoint", server.endpoint().toString()));
+        assertThat(new ToolsCommand(printed, printed).execute(all.toArray(String[]::new)))
+                .as(() -> out.toString(UTF_8))
+                .isEqualTo(exitCode);
+        return out.toString(UTF_8);
+    }
+
+    private static String restore(int exitCode, Path from, String... flags) {
+        return admin(
+                stator,
+                exitCode,
+                Stream.concat(Stream.of("restore-cluster", "--from=" + from), Stream.of(flags))
+                        .toArray(String[]::new));
+    }
+
+    private static String verify(int exitCode, Path place, String... flags) throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(
+                List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "-cp"));
+        command.add(
+                System.getProperty(
+                        "surefire.test.class.path", System.getProperty("java.class.path")));
+        command.addAll(List.of("dev.stator.server.cli.Main", "verify", "--archive=" + place));
+        command.addAll(List.of(flags));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(printed).isEqualTo(exitCode);
+        return printed;
+    }
+
+    private static String keyFlag() {
+        return "--archive-key-file=" + directory.resolve("key");
+    }
+
+    @Test
+    void chosenTablesComeBackAtTheirMomentsAndASecondRunKeepsThem() throws IOException {
+        List<Path> before = files(archive);
+        try (DynamoDbClient first = stator.client();
+                DynamoDbClient second = AccountContents.client(stator.endpoint(), SECOND)) {
+            assertThat(restore(0, archive, "--dry-run", "--to=" + early))
+                    .contains(
+                            "table late: it was created after the moment", "this restores 2 tables")
+                    .doesNotContain("transactions");
+            assertThat(first.listTables().tableNames()).isEmpty();
+
+            restore(0, archive, "--to=" + early, "--table=" + SECOND + "/orders");
+            assertThat(AccountContents.items(second, AccountContents.ORDERS, null))
+                    .isEqualTo(earlyItems);
+
+            assertThat(restore(1, archive)).contains("this cluster has it as of", "--accept-loss");
+            assertThat(first.listTables().tableNames()).isEmpty();
+            restore(0, archive, "--table=late");
+            assertThat(restore(0, archive, "--accept-loss")).contains("Restored 2 tables");
+            assertThat(AccountContents.of(first)).isEqualTo(lastContents);
+            assertThat(AccountContents.items(second, AccountContents.ORDERS, null))
+                    .isEqualTo(earlyItems);
+
+            assertStreamHasOnlyLaterChangesAndItemsExpire(first);
+        }
+        assertThat(files(archive)).isEqualTo(before);
+    }
+
+    private static void assertStreamHasOnlyLaterChangesAndItemsExpire(DynamoDbClient client) {
+        AttributeValue key = AttributeValue.fromS("expiring");
+        AttributeValue past =
+                AttributeValue.fromN(Long.toString(Instant.now().getEpochSecond() - 1));
+        client.putItem(request ->
+                request.tableName(AccountContents.ORDERS)
+                        .item(Map.of("p", key, "s", key, "expires", past)));
+        String arn =
+                client.describeTable(request -> request.tableName(AccountContents.ORDERS))
+                        .table()
+                        .latestStreamArn();
+        try (DynamoDbStreamsClient streams = stator.streams()) {
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(events(streams, arn))
+                                    .containsExactly(OperationType.INSERT, OperationType.REMOVE));
+        }
+    }
+
+    private static List<OperationType> events(DynamoDbStreamsClient streams, String arn) {
+        List<OperationType> events = new ArrayList<>();
+        for (Shard shard :
+                streams.describeStream(request -> request.streamArn(arn))
+                        .streamDescription()
+                        .shards()) {
+            String iterator =
+                    streams.getShardIterator(request ->
+                                    request.streamArn(arn)
+                                            .shardId(shard.shardId())
+                                            .shardIteratorType(ShardIteratorType.TRIM_HORIZON))
+                            .shardIterator();
+            streams.getRecords(request -> request.shardIterator(iterator))
+                    .records()
+                    .forEach(record -> events.add(record.eventName()));
+        }
+        return events;
+    }
+
+    private static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.sorted().toList();
+        }
+    }
+
+    @Test
+    void whatTheArchiveLacksIsNamed() {
+        assertThat(restore(1, archive, "--table=none")).contains("the archive has no table none");
+        assertThat(restore(1, archive, "--to=2999-01-01T00:00:00Z"))
+                .contains("does not have the moment", "its latest is");
+        assertThat(restore(1, directory.resolve("new-archive")))
+                .contains("has no archive of another cluster");
+        assertThat(restore(1, directory.resolve("none"))).contains("is not a directory");
+        assertThat(directory.resolve("none")).doesNotExist();
+    }
+
+    @Test
+    void verifyPassesASoundArchiveAndNeedsItsKey() throws Exception {
+        assertThat(verify(0, archive, keyFlag())).contains("table late", "The archive is sound");
+        assertThat(verify(2, archive)).contains("no key file is configured");
+    }
+
+    @Test
+    void damageIsNamedAndStopsTheRestore() throws Exception {
+        Path copy = directory.resolve("damaged");
+        for (Path file : files(archive)) {
+            Files.copy(file, copy.resolve(archive.relativize(file)));
+        }
+        Path manifest =
+                files(copy).stream()
+                        .filter(file -> file.toString().contains("/manifests/"))
+                        .toList()
+                        .getLast();
+        Files.write(manifest, new byte[] {1}, StandardOpenOption.APPEND);
+        String damage = copy.relativize(manifest) + " is damaged";
+
+        assertThat(verify(1, copy, keyFlag())).contains(damage, "The cluster can be restored to");
+        assertThat(restore(1, copy)).contains(damage).doesNotContain("Restoring");
+    }
+}

@@ -1,0 +1,224 @@
+package dev.stator.server.cli;
+
+import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
+import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
+import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.ClusterRestore;
+import dev.stator.core.wire.ClusterRestore.Entry;
+import dev.stator.core.wire.ClusterRestore.State;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.server.archive.OldPlaces;
+import dev.stator.server.config.ArchiveKeyFile;
+import dev.stator.server.config.ArchiveLocation;
+import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.ConfigException;
+import dev.stator.server.launch.StartFailures;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.WrongKeyException;
+import dev.stator.storage.archive.old.Inventory;
+import dev.stator.storage.archive.old.Moments;
+import dev.stator.storage.archive.old.OldArchive;
+import dev.stator.storage.archive.old.Place;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * The part of {@code stator verify} that checks an archive, or one backup in it. It needs no
+ * cluster, and the archive's own cluster may be running.
+ */
+final class ArchiveVerification {
+    private static final long MEMORY_BYTES = 64 << 20;
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** A healthy cluster's archive is at most so far behind. */
+    private static final long LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(5);
+
+    private static final String ROW = "%-9s %-12s  %s";
+
+    private final Console console;
+    private long saidNanos = System.nanoTime();
+
+    private final OptionSpec place =
+            text(
+                            "--archive",
+                            "PLACE",
+                            "Check the archive in this directory, or in s3://BUCKET/PREFIX.")
+                    .build();
+    private final OptionSpec endpoint =
+            text(
+                            "--archive-endpoint",
+                            "URL",
+                            "Reach the archive's bucket at this address, not at Amazon S3.")
+                    .type(URI.class)
+                    .converters(SharedOptions.converter(ArchiveSettings::endpoint))
+                    .build();
+    private final OptionSpec keyFile =
+            text("--archive-key-file", "FILE", "Decrypt the archive with the keys of this file.")
+                    .type(Path.class)
+                    .build();
+    private final OptionSpec cluster =
+            text("--cluster", "ID", "The cluster, if the archive has several.").build();
+    private final OptionSpec backup =
+            text("--backup", "BACKUP", "Read only the backups with this ARN or name, item by item.")
+                    .build();
+
+    ArchiveVerification(Console console) {
+        this.console = console;
+    }
+
+    private static OptionSpec.Builder text(String name, String label, String description) {
+        return OptionSpec.builder(name)
+                .type(String.class)
+                .paramLabel(label)
+                .description(description);
+    }
+
+    private List<OptionSpec> options() {
+        return List.of(place, endpoint, keyFile, cluster, backup);
+    }
+
+    void addTo(CommandSpec spec) {
+        options().forEach(spec::addOption);
+    }
+
+    boolean isAsked() {
+        return options().stream().anyMatch(option -> option.getValue() != null);
+    }
+
+    ExitCode run() {
+        String name = place.getValue();
+        if (name == null) {
+            throw new ConfigException("the other flags of an archive need --archive");
+        }
+        Optional<URI> address = Optional.ofNullable(endpoint.getValue());
+        new ArchiveSettings(
+                        Optional.of(ArchiveLocation.parse(name, Path::of)),
+                        address,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty())
+                .checked();
+        Path keys = keyFile.getValue();
+        Place.Opener places =
+                new OldPlaces(
+                        address,
+                        keys == null ? BlockSeal.PLAIN : new BlockSeal(ArchiveKeyFile.read(keys)));
+        try {
+            Place opened = places.open(name);
+            OldEpoch old =
+                    opened.find(Optional.ofNullable(cluster.getValue()), Optional.empty(), "");
+            try (OldArchive archive = new OldArchive(opened, old, MEMORY_BYTES)) {
+                return verify(archive) ? ExitCode.OK : ExitCode.FAILED;
+            }
+        } catch (WrongKeyException e) {
+            return console.fail(
+                    ExitCode.USAGE,
+                    e.getMessage() + "; give the cluster's keys with --archive-key-file");
+        } catch (IOException e) {
+            return console.fail(ExitCode.FAILED, StartFailures.describe(e));
+        }
+    }
+
+    private interface Read<T> {
+        T of(OldArchive.View view) throws IOException;
+    }
+
+    /** Repeats a read with the next view for as long as it meets bad objects that are new. */
+    private <T> T read(OldArchive archive, Read<T> read) throws IOException {
+        while (true) {
+            while (!archive.isCurrent()) {
+                archive.step(TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+                showProgress(archive::progress);
+            }
+            try {
+                return read.of(archive.view().orElseThrow());
+            } catch (IOException e) {
+                if (!archive.met(e) || archive.isCurrent()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void showProgress(Supplier<String> progress) {
+        if (System.nanoTime() - saidNanos >= PROGRESS_NANOS) {
+            saidNanos = System.nanoTime();
+            console.note(progress.get());
+        }
+    }
+
+    private boolean verify(OldArchive archive) throws IOException {
+        archive.readAgain(true);
+        return read(
+                archive,
+                view -> {
+                    Inventory inventory = new Inventory(view, MEMORY_BYTES);
+                    return report(inventory.plan(Optional.empty(), List.of()), inventory);
+                });
+    }
+
+    private boolean report(Plan plan, Inventory inventory) {
+        ClusterRestore.Summary summary = plan.summary();
+        say(
+                "archive   %s, cluster %s, last written %s"
+                        .formatted(
+                                summary.old().place(),
+                                summary.old().cluster(),
+                                Instant.ofEpochMilli(summary.writtenMillis())));
+        summary.damage().forEach(damage -> say("damage    " + damage));
+        summary.notes().forEach(note -> say("note      " + note));
+        say("");
+        say(ROW.formatted("state", "account", "what"));
+        boolean isSound = summary.damage().isEmpty();
+        for (Planned planned : plan.entries()) {
+            Entry entry = planned.entry();
+            String state = entry.state() == State.LOST ? "lost" : "whole";
+            String what;
+            switch (planned) {
+                case OldTable(var _, TableRecord record) -> {
+                    Moments moments = inventory.momentsOf(record);
+                    if (entry.state() == State.LEFT_OUT) {
+                        state = "left out";
+                    } else if (!moments.isEmpty()
+                            && moments.latestMillis() + LAG_MILLIS_MAX < summary.writtenMillis()) {
+                        state = "behind";
+                    }
+                    what =
+                            "table %s: %s"
+                                    .formatted(
+                                            entry.tableName(),
+                                            entry.state() == State.READY
+                                                    ? moments
+                                                    : entry.detail());
+                }
+            }
+            isSound &= !state.equals("lost") && !state.equals("behind");
+            say(ROW.formatted(state, entry.accountId(), what));
+        }
+        say("");
+        say(
+                "%s The cluster can be restored to %s%s."
+                        .formatted(
+                                isSound ? "The archive is sound." : "The archive is not sound.",
+                                Instant.ofEpochMilli(summary.atMillis()),
+                                plan.entries().stream()
+                                                .anyMatch(planned ->
+                                                        planned.entry().state() == State.LOST)
+                                        ? ", but for what is lost"
+                                        : ""));
+        return isSound;
+    }
+
+    private void say(String line) {
+        console.out().println(line.replaceAll("\\p{Cc}", " "));
+    }
+}

@@ -1,0 +1,286 @@
+package dev.stator.storage.archive.fold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.storage.archive.log.LogObjectName;
+import dev.stator.storage.archive.log.LogObjectWriter;
+import dev.stator.storage.archive.objects.ArchiveKey;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.objects.WrongKeyException;
+import dev.stator.storage.archive.old.OldArchive;
+import dev.stator.storage.archive.old.OldArchives;
+import dev.stator.storage.archive.old.OldSource;
+import dev.stator.storage.archive.old.Place;
+import dev.stator.storage.archive.read.ArchiveReader;
+import dev.stator.storage.archive.read.ArchivedItems;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** An archive is read without its cluster. */
+class OldArchiveTest {
+    private static final long MEMORY_BYTES = 64 << 10;
+    private static final int STEPS_MAX = 10_000;
+    private static final BlockSeal SEAL = new BlockSeal(List.of(new ArchiveKey(new byte[32])));
+
+    private final TestArchive archive =
+            new TestArchive(new FaultyStore(new Random(1)), SEAL, ArchivistOptions.of(1 << 20));
+    private final ObjectStore objects = archive.store.objects;
+    private final OneGroup songs = new OneGroup(archive, 1);
+    private final Place place = new Place("place", objects, SEAL);
+
+    /** Uploads an item with a mark, and returns its moment. */
+    private long upload(OneGroup table, long key, String text) {
+        archive.upload(0, table.put(key, text), table.mark());
+        return archive.nowMicros;
+    }
+
+    private long fold(long key, String text) {
+        long micros = upload(songs, key, text);
+        archive.drain();
+        return micros;
+    }
+
+    private OldEpoch found() throws IOException {
+        return place.find(Optional.empty(), Optional.empty(), "new");
+    }
+
+    private OldArchive open() throws IOException {
+        OldArchive old = new OldArchive(place, found(), MEMORY_BYTES);
+        old.readAgain(true);
+        return old;
+    }
+
+    private OldArchive.View read(OldArchive old) throws IOException {
+        for (int steps = 0; !old.isCurrent(); steps++) {
+            assertThat(steps).isLessThan(STEPS_MAX);
+            old.step(archive.nowMicros + 400 * TestArchive.DAY);
+        }
+        return old.view().orElseThrow();
+    }
+
+    private static long latestMicros(OldArchive.View view, OneGroup table) {
+        return view.manifest()
+                .table(table.table)
+                .orElseThrow()
+                .window(0)
+                .orElseThrow()
+                .latestMicros();
+    }
+
+    private static List<String> latestTexts(OldArchive.View view, OneGroup table)
+            throws IOException {
+        ArchivedItems items =
+                new ArchiveReader(view.epoch(), MEMORY_BYTES)
+                        .at(table.table, KeyRange.ALL, latestMicros(view, table));
+        return TestArchive.all(items).values().stream()
+                .map(item -> new String(item.unsafeArray(), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    private List<String> names(String part) throws IOException {
+        return objects.list("", "", ObjectStore.LIST_MAX).stream()
+                .map(ObjectStore.Listed::name)
+                .filter(name -> name.contains(part))
+                .toList();
+    }
+
+    private void alter(String name) throws IOException {
+        byte[] bytes = objects.read(name);
+        bytes[12] ^= 1;
+        objects.delete(name);
+        assertThat(objects.create(name, bytes)).isTrue();
+    }
+
+    @Test
+    void logObjectsOfNewRunsAndNewTablesAreFoldedAndTheArchiveStaysAsItWas() throws IOException {
+        fold(1, "folded");
+        upload(songs, 2, "same run");
+        archive.restart(0);
+        upload(songs, 3, "next run");
+        OneGroup unknown = new OneGroup(archive, 2);
+        upload(unknown, 1, "new table");
+        List<String> before = names("");
+
+        try (OldArchive old = open()) {
+            OldArchive.View view = read(old);
+
+            assertThat(latestTexts(view, songs)).containsExactly("folded", "same run", "next run");
+            assertThat(latestTexts(view, unknown)).containsExactly("new table");
+            assertThat(view.damage()).isEmpty();
+        }
+        assertThat(names("")).isEqualTo(before);
+    }
+
+    @Test
+    void layersBeyondTheHeapsShareGoToFiles() throws IOException {
+        fold(0, "folded");
+        Random random = new Random(1);
+        List<String> texts = new ArrayList<>(List.of("folded"));
+        for (int key = 1; key <= 20; key++) {
+            texts.add(new BigInteger(16_000, random).toString(36));
+            upload(songs, key, texts.getLast());
+        }
+        try (OldArchive old = open()) {
+            assertThat(latestTexts(read(old), songs)).isEqualTo(texts);
+        }
+    }
+
+    @Test
+    void aMissingLogObjectEndsTheWindowUnlessAnotherNodeHasItsEntries() throws IOException {
+        fold(1, "one");
+        ArchiveRecord two = songs.put(2, "two");
+        objects.delete(archive.upload(0, two, songs.mark()));
+        upload(songs, 3, "three");
+        try (OldArchive old = open()) {
+            assertThat(latestTexts(read(old), songs)).containsExactly("one");
+            assertThat(read(old).damage())
+                    .singleElement()
+                    .asString()
+                    .contains("/logs/", "is missing");
+
+            archive.upload(1, two);
+            old.readAgain(true);
+
+            assertThat(latestTexts(read(old), songs)).containsExactly("one", "two", "three");
+        }
+    }
+
+    @Test
+    void aDamagedManifestGivesWayToTheOneBefore() throws IOException {
+        fold(1, "one");
+        fold(2, "two");
+        alter(names("/manifests/").getLast());
+        try (OldArchive old = open()) {
+            assertThat(latestTexts(read(old), songs)).containsExactly("one");
+            assertThat(read(old).damage())
+                    .first()
+                    .asString()
+                    .contains(names("/manifests/").getLast());
+        }
+
+        alter(names("/manifests/").getFirst());
+
+        assertThatThrownBy(this::found).hasMessageContaining("has no sound manifest");
+    }
+
+    @Test
+    void aDamagedLayerTakesTheMomentsFromItsOldestVersionOn() throws IOException {
+        fold(1, "one");
+        long lost = fold(2, "two");
+        String part = names("/layers/").getLast();
+        fold(3, "three");
+        alter(part);
+        try (OldArchive old = open()) {
+            assertThat(latestMicros(read(old), songs)).isEqualTo(lost - 1);
+            assertThat(latestTexts(read(old), songs)).containsExactly("one");
+            assertThat(read(old).damage()).singleElement().asString().contains(part);
+        }
+    }
+
+    @Test
+    void aJobReadsAnEarlierMomentPastADamagedLayerAndFailsAtALaterOne() throws IOException {
+        long sound = fold(1, "one");
+        archive.upload(0, songs.put(1, "later"), songs.put(2, "two"), songs.mark());
+        archive.drain();
+        alter(names("/layers/").getLast());
+        archive.upload(0, songs.mark());
+        try (OldArchives archives =
+                new OldArchives(
+                        _ -> place, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
+            ItemSource source = new OldSource((_, _) -> () -> null, archives, MEMORY_BYTES);
+            TableMoment early = TableMoment.of(found(), songs.table, sound);
+            KeyRange empty = new KeyRange(OneGroup.key(2), null);
+            assertThatThrownBy(() -> source.open(early, empty))
+                    .hasMessageContaining("reading the manifest");
+            drain(archives);
+
+            assertThatThrownBy(() -> source.open(early, empty).next())
+                    .isInstanceOf(DamagedObjectException.class);
+            drain(archives);
+
+            assertThat(source.open(early, empty).next()).isNull();
+            TableMoment late = TableMoment.of(found(), songs.table, archive.nowMicros);
+            assertThatThrownBy(() -> source.open(late, empty))
+                    .isInstanceOf(ItemSource.ItemsLostException.class);
+        }
+    }
+
+    private static void drain(OldArchives archives) throws IOException {
+        for (int steps = 0; archives.step() == 0; steps++) {
+            assertThat(steps).isLessThan(STEPS_MAX);
+        }
+    }
+
+    @Test
+    void whatARunningArchivistDeletesIsNoDamage() throws IOException {
+        for (int stepsBefore = 1; stepsBefore <= 12; stepsBefore++) {
+            fold(1, "folded");
+            upload(songs, 2, "unfolded");
+            try (OldArchive old = open()) {
+                for (int step = 0; step < stepsBefore; step++) {
+                    old.step(archive.nowMicros);
+                }
+                for (int key = 3; key < 10; key++) {
+                    fold(key, "merged");
+                }
+                archive.drainAfter(TestArchive.SECOND * 20);
+
+                assertThat(read(old).damage()).as("after %d steps", stepsBefore).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void theLogObjectsOfAnotherHistoryAreLeftOut() throws IOException {
+        fold(1, "first history");
+        archive.epochNumber = 3;
+        archive.succeed();
+        archive.restart(0);
+        songs.lsn = 0;
+        fold(1, "second history");
+        LogObjectName stray = new LogObjectName(TestArchive.CLUSTER, TestArchive.node(1), 99, 1);
+        LogObjectWriter writer = new LogObjectWriter(stray, SEAL);
+        writer.add(List.of(songs.put(2, "first history"), songs.mark()));
+        assertThat(objects.create(stray.toString(), writer.finish())).isTrue();
+
+        try (OldArchive old = open()) {
+            assertThat(latestTexts(read(old), songs)).containsExactly("second history");
+            assertThat(read(old).notes())
+                    .anyMatch(note -> note.contains("--epoch 0000000000000007"));
+        }
+    }
+
+    @Test
+    void aPlaceNamesWhatIsWrongWithTheChoice() throws IOException {
+        assertThatThrownBy(this::found).hasMessageContaining("has no archive of another cluster");
+        fold(1, "one");
+        assertThatThrownBy(() ->
+                        new Place("place", objects, BlockSeal.PLAIN)
+                                .find(Optional.empty(), Optional.empty(), ""))
+                .isInstanceOf(WrongKeyException.class);
+        assertThatThrownBy(() -> place.find(Optional.of("../x"), Optional.empty(), ""))
+                .hasMessageContaining("It has cluster (last written");
+        assertThatThrownBy(() -> place.find(Optional.empty(), Optional.of(8L), ""))
+                .hasMessageContaining("but only 0000000000000007");
+
+        assertThat(objects.create("new/0000000000000001/manifests/x", new byte[1])).isTrue();
+
+        assertThat(found().cluster()).isEqualTo(TestArchive.CLUSTER);
+        assertThatThrownBy(() -> place.find(Optional.empty(), Optional.empty(), ""))
+                .hasMessageContaining("choose one with --cluster");
+    }
+}
