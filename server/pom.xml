@@ -20,6 +20,7 @@
     <dependency><groupId>dev.stator</groupId><artifactId>stator-core</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-storage</artifactId></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-interchange</artifactId></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></dependency>

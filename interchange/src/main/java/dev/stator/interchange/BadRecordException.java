@@ -5,10 +5,25 @@ public final class BadRecordException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient Place place;
+    private final boolean isMalformed;
 
     public BadRecordException(Place place, String reason) {
+        this(place, reason, false);
+    }
+
+    private BadRecordException(Place place, String reason, boolean isMalformed) {
         super(reason, null, false, false);
         this.place = place;
+        this.isMalformed = isMalformed;
+    }
+
+    /** Returns the exception for a record that breaks the syntax of JSON or Ion. */
+    public static BadRecordException malformed(Place place, String reason) {
+        return new BadRecordException(place, reason, true);
+    }
+
+    public boolean isMalformed() {
+        return isMalformed;
     }
 
     /** The very spot, where that is known; else where the record begins. */

@@ -15,7 +15,16 @@ public final class Shown {
 
     /** Returns the beginning of a text, with spaces for control characters. */
     public static String text(String text) {
-        String start = text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
+        return text(text, CHARS_MAX);
+    }
+
+    /** The same with up to so many characters. It does not cut a surrogate pair. */
+    public static String text(String text, int charsMax) {
+        String start = text;
+        if (text.length() > charsMax) {
+            boolean cutsPair = Character.isHighSurrogate(text.charAt(charsMax - 1));
+            start = text.substring(0, cutsPair ? charsMax - 1 : charsMax) + "...";
+        }
         return CONTROL.matcher(start).replaceAll(" ");
     }
 

@@ -112,6 +112,39 @@ class AccountsTest {
     }
 
     @Test
+    void anAccountNeedsABucketForAnExportAndSeesOnlyItsOwn() {
+        new KeyedTable("exported", "pk").createAndWait(ada);
+        ada.updateContinuousBackups(request ->
+                request.tableName("exported")
+                        .pointInTimeRecoverySpecification(
+                                it -> it.pointInTimeRecoveryEnabled(true)));
+        String table = "arn:aws:dynamodb:us-east-1:111111111111:table/exported";
+        String export =
+                ada.exportTableToPointInTime(request -> request.tableArn(table).s3Bucket("any"))
+                        .exportDescription()
+                        .exportArn();
+
+        await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () ->
+                                ada.describeExport(request -> request.exportArn(export))
+                                        .exportDescription()
+                                        .failureCode(),
+                        "S3AccessDenied"::equals);
+        assertThat(bob.listExports(_ -> {}).exportSummaries()).isEmpty();
+        assertThatThrownBy(() ->
+                        bob.exportTableToPointInTime(
+                                request -> request.tableArn(table).s3Bucket("any")))
+                .hasMessageContaining("Access is denied");
+        assertThatThrownBy(() -> bob.describeExport(request -> request.exportArn(export)))
+                .hasMessageContaining("Access is denied");
+        assertThatThrownBy(() ->
+                        bob.describeExport(request ->
+                                request.exportArn(export.replace("111111111111", "222222222222"))))
+                .hasMessageContaining("Export not found");
+    }
+
+    @Test
     void tablesOfOneNameAreApart() {
         new KeyedTable("both", "pk").createAndWait(ada);
         new KeyedTable("both", "pk").createAndWait(bob);

@@ -131,6 +131,8 @@ class ConfigurationPageTest {
                     Map.entry("archiveKeyFile", "archive.key"),
                     Map.entry("archiveSize", "64"),
                     Map.entry("archiveSpool", "64"),
+                    Map.entry("bucketStore", "buckets"),
+                    Map.entry("buckets", "[{name: abc, accounts: '123456789012'}]"),
                     Map.entry("host", "127.0.0.1"),
                     Map.entry("port", "0"),
                     Map.entry("dataDir", "data"),

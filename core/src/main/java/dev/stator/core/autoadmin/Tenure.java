@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin;
 
 import dev.stator.core.autoadmin.disaster.DisasterAdmin;
+import dev.stator.core.autoadmin.transfers.TransferAdmin;
 import dev.stator.core.autoadmin.jobs.Restores;
 import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
 import dev.stator.core.autoadmin.throttling.ThrottlingAdmin;
@@ -63,6 +64,7 @@ final class Tenure {
     private final Relocation relocation;
     private final NodeAdmin nodes;
     private final ArchiveAdmin archive;
+    private final TransferAdmin transfers;
     private final JobAdmin jobs;
     private final RecoveryAdmin recovery;
     private final ThrottlingAdmin throttling;
@@ -82,8 +84,16 @@ final class Tenure {
         splits = new SplitCoordinator(context);
         relocation = new Relocation(context, splits.findings());
         nodes = new NodeAdmin(context, splits, archive, surroundings.founders());
-        jobs = new JobAdmin(context, archive, List.of(new Restores(context, archive)));
         disaster = new DisasterAdmin(context, tables);
+        transfers = new TransferAdmin(context, archive, tables);
+        jobs =
+                new JobAdmin(
+                        context,
+                        archive,
+                        List.of(
+                                new Restores(context, archive),
+                                transfers.exports(),
+                                transfers.imports()));
         recovery = new RecoveryAdmin(context, archive, tables);
         throttling = new ThrottlingAdmin(context);
         reconciler = new Reconciler(context);
@@ -151,6 +161,7 @@ final class Tenure {
         archive.tick();
         splits.advance();
         relocation.advance();
+        transfers.tick();
         jobs.advance();
 
         leaderChanges.tell(context);
@@ -176,6 +187,7 @@ final class Tenure {
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
             case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
             case AdminRequest.RestoreCluster restore -> disaster.request(restore, reply);
+            case AdminRequest.AboutTransfers about -> transfers.request(about, reply);
             case AdminRequest.AboutJobs about -> jobs.request(about, reply);
         }
     }

@@ -1,5 +1,6 @@
 package dev.stator.core.jobs;
 
+import dev.stator.core.transfer.Transfer;
 import dev.stator.model.table.TableId;
 
 /**
@@ -14,4 +15,10 @@ public record JobOrder(long id, Task task, JobProgress from) {
 
     /** Loads the items of the source into the target. */
     public record Load(TableMoment source, TableId target) implements Task {}
+
+    /** Writes the files of an export, from this epoch of the archive. */
+    public record Export(Transfer transfer, long epoch) implements Task {}
+
+    /** Loads the objects of an import into its table. */
+    public record Import(Transfer transfer) implements Task {}
 }

@@ -8,7 +8,13 @@ import java.util.Optional;
  *
  * @param after all items up to this key are done; empty at the beginning
  * @param sizeBytes of the items that are done, as capacity counts them
+ * @param files what exports and imports add
  */
-public record JobProgress(Optional<PlacementKey> after, long items, long sizeBytes) {
+public record JobProgress(
+        Optional<PlacementKey> after, long items, long sizeBytes, FileProgress files) {
     public static final JobProgress NONE = new JobProgress(Optional.empty(), 0, 0);
+
+    public JobProgress(Optional<PlacementKey> after, long items, long sizeBytes) {
+        this(after, items, sizeBytes, FileProgress.NONE);
+    }
 }

@@ -3,6 +3,11 @@ package dev.stator.core.operations;
 import dev.stator.core.operations.nodes.ConfigureThrottlingOperation;
 import dev.stator.core.operations.api.ConfigureThrottlingRequest;
 import dev.stator.core.operations.api.RestoreClusterRequest;
+import dev.stator.core.operations.api.ImportTableRequest;
+import dev.stator.core.operations.api.ExportTableToPointInTimeRequest;
+import dev.stator.core.operations.api.DescribeTransferRequest;
+import dev.stator.core.operations.api.ListTransfersRequest;
+import dev.stator.core.operations.backups.TransferOperations;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
@@ -164,6 +169,11 @@ public final class Operations {
                     RestoreOperations.restore(restore, context);
             case RestoreClusterRequest restore -> RestoreOperations.restore(restore, context);
             case RestoreArchivedTableRequest restore -> RestoreOperations.restore(restore, context);
+            case ExportTableToPointInTimeRequest export ->
+                    TransferOperations.export(export, context);
+            case ImportTableRequest load -> TransferOperations.importTable(load, context);
+            case DescribeTransferRequest describe -> TransferOperations.describe(describe, context);
+            case ListTransfersRequest list -> TransferOperations.list(list, context);
             case ListJobsRequest _ -> JobOperations.list(context);
             case CancelJobRequest cancel -> JobOperations.cancel(cancel, context);
         }

@@ -6,7 +6,6 @@ import dev.stator.core.operations.api.UnbuiltResponse;
 import dev.stator.core.operations.context.ControlPlane;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.Refusal;
-import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
@@ -35,23 +34,10 @@ final class UnbuiltOperations {
     private void start() {
         String resource = request.resource().orElse("");
         switch (request.operation()) {
-            case LIST_BACKUPS, LIST_EXPORTS, LIST_IMPORTS, LIST_GLOBAL_TABLES ->
-                    answer(Optional.empty());
+            case LIST_BACKUPS, LIST_GLOBAL_TABLES -> answer(Optional.empty());
             case DESCRIBE_BACKUP, DELETE_BACKUP, RESTORE_TABLE_FROM_BACKUP -> {
                 checkArn(resource, "Backup", "/backup/");
                 fail(new ApiError.BackupNotFound("Backup not found: " + resource));
-            }
-            case DESCRIBE_EXPORT -> {
-                checkArn(resource, "Export", "/export/");
-                fail(new ApiError.ExportNotFound("Export not found: " + resource));
-            }
-            case DESCRIBE_IMPORT -> {
-                checkArn(resource, "Import", "/import/");
-                fail(
-                        new ApiError.ImportNotFound(
-                                "Import not found: Import with arn: "
-                                        + resource
-                                        + " doesn't exist"));
             }
             case DESCRIBE_GLOBAL_TABLE,
                     UPDATE_GLOBAL_TABLE,
@@ -61,7 +47,6 @@ final class UnbuiltOperations {
                             new ApiError.GlobalTableNotFound(
                                     "Global table with name: '" + resource + "' does not exist."));
             case CREATE_GLOBAL_TABLE -> throw oldGlobalTables();
-            case IMPORT_TABLE -> fail(unsupported());
             case LIST_CONTRIBUTOR_INSIGHTS -> listContributorInsights();
             case DESCRIBE_CONTRIBUTOR_INSIGHTS, UPDATE_CONTRIBUTOR_INSIGHTS ->
                     contributorInsights();
@@ -78,7 +63,6 @@ final class UnbuiltOperations {
                                     new ApiError.Validation(
                                             Messages.noSuchIndex(request.indexName().orElse("")))));
             case CREATE_BACKUP -> ofBackedUpTable(table -> fail(backupsUnavailable()));
-            case EXPORT_TABLE_TO_POINT_IN_TIME -> ofBackedUpTable(this::refuseExport);
             default -> throw new IllegalArgumentException("built: " + request.operation());
         }
     }
@@ -133,29 +117,13 @@ final class UnbuiltOperations {
                 error ->
                         fail(
                                 error instanceof ApiError.ResourceNotFound
-                                        ? new ApiError.TableNotFound(
-                                                "Table not found" + whichTable(name))
+                                        ? new ApiError.TableNotFound("Table not found: " + name)
                                         : error));
-    }
-
-    /** Where a request names the table by its ARN, the service may say so again. */
-    private String whichTable(String name) {
-        return ": "
-                + (request.operation() == Operation.EXPORT_TABLE_TO_POINT_IN_TIME
-                        ? request.tableName().orElse("")
-                        : name);
     }
 
     private static ApiError backupsUnavailable() {
         return new ApiError.ContinuousBackupsUnavailable(
                 "Backups have not yet been enabled for this table");
-    }
-
-    private void refuseExport(TableDescriptor table) {
-        fail(
-                table.settings().recovery() == null
-                        ? RestoredTables.notEnabled(table.name())
-                        : unsupported());
     }
 
     private void listContributorInsights() {

@@ -176,6 +176,7 @@ final class AdminCodec {
             case AdminRequest.AboutNodes about -> write(writer, about);
             case AdminRequest.AboutRecovery about -> RecoveryCodec.write(writer, about);
             case AdminRequest.RestoreCluster restore -> ClusterRestoreCodec.write(writer, restore);
+            case AdminRequest.AboutTransfers about -> TransferCodec.write(writer, about);
             case AdminRequest.AboutJobs about -> RecoveryCodec.write(writer, about);
             case AdminRequest.AboutThrottling about -> ThrottlingCodec.write(writer, about);
             case AdminRequest.AboutStreamResource about -> write(writer, about);
@@ -289,6 +290,8 @@ final class AdminCodec {
                     CHANGE_STREAM_POLICY ->
                     readAboutStreamResource(kind, reader);
             case ClusterRestoreCodec.REQUEST -> ClusterRestoreCodec.readRequest(reader);
+            case TransferCodec.START -> TransferCodec.readStart(reader);
+            case TransferCodec.LIST -> TransferCodec.readList(reader);
             default ->
                     RecoveryCodec.isRequest(kind)
                             ? RecoveryCodec.readRequest(kind, reader)
@@ -515,6 +518,7 @@ final class AdminCodec {
             }
             case AdminResponse.Recovery recovery -> RecoveryCodec.write(writer, recovery);
             case AdminResponse.ClusterPlan plan -> ClusterRestoreCodec.write(writer, plan);
+            case AdminResponse.Transfers transfers -> TransferCodec.write(writer, transfers);
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
             case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
             case AdminResponse.Nodes(var nodes) -> writeNodes(writer, nodes);
@@ -621,6 +625,7 @@ final class AdminCodec {
                             reader.readBoolean());
             case RecoveryCodec.RECOVERY -> RecoveryCodec.readRecovery(reader);
             case ClusterRestoreCodec.RESPONSE -> ClusterRestoreCodec.readResponse(reader);
+            case TransferCodec.TRANSFERS -> TransferCodec.readTransfers(reader);
             case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
             case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readResponse(reader);
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));

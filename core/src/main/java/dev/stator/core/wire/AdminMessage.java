@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.transfer.Transfer;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.ProvisionedThroughput;
@@ -193,6 +195,34 @@ public sealed interface AdminMessage extends Message {
             }
         }
 
+        /** A request about exports or imports. Its answer lists them. */
+        sealed interface AboutTransfers extends AdminRequest {}
+
+        /**
+         * @param table the source of an export, or the table that an import creates
+         */
+        record StartTransfer(
+                TableDescriptor table,
+                String region,
+                Optional<String> clientToken,
+                TransferSpec spec)
+                implements AboutTransfers {}
+
+        /**
+         * Asks for an account's transfers, the newest first.
+         *
+         * @param name asks for one transfer only, also of a table that is gone
+         * @param beforeId only lower identifiers are listed
+         */
+        record ListTransfers(
+                String accountId,
+                TransferSpec.Kind kind,
+                Optional<String> tableName,
+                Optional<String> name,
+                long beforeId,
+                int limit)
+                implements AboutTransfers, ReadOnly {}
+
         /** A request about jobs. Its answer lists them. */
         sealed interface AboutJobs extends AdminRequest {}
 
@@ -381,6 +411,12 @@ public sealed interface AdminMessage extends Message {
         }
 
         record ClusterPlan(ClusterRestore.Answer answer) implements AdminResponse {}
+
+        record Transfers(List<Transfer> transfers, boolean more) implements AdminResponse {
+            public Transfers {
+                transfers = List.copyOf(transfers);
+            }
+        }
 
         /** The unfinished jobs and those that have ended lately, the oldest first. */
         record Jobs(List<Job> jobs) implements AdminResponse {

@@ -126,6 +126,10 @@ public final class FeatureLevel {
                     "The nodes of the cluster cannot be listed and changed before all of them run a"
                             + " version of Stator that can do it");
 
+    public static final ApiError NO_TRANSFERS_YET =
+            new ApiError.Validation(
+                    "Exports and imports are not available before all nodes of the cluster run a version of Stator that has them");
+
     public static final ApiError NO_RESTORES_YET =
             new ApiError.ContinuousBackupsUnavailable(
                     "Backups are not available before all nodes of the cluster run a version of Stator that has them");
@@ -212,6 +216,7 @@ public final class FeatureLevel {
                     AdminRequest.AboutJobs _ ->
                     new AdminResponse.Failed(NO_RESTORES_YET);
             case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
+            case AdminRequest.AboutTransfers _ -> new AdminResponse.Failed(NO_TRANSFERS_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);

@@ -1,5 +1,7 @@
 package dev.stator.core.wire;
 
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.jobs.FileProgress;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
@@ -29,6 +31,8 @@ public record Job(
     static final int BYTES_MIN = 9;
 
     private static final int RESTORE = 1;
+    private static final int EXPORT = 2;
+    private static final int IMPORT = 3;
     private static final EnumCode<State> STATES =
             EnumCode.of(
                     List.of(
@@ -51,6 +55,11 @@ public record Job(
 
     /** Fills a new table with the items that another one had at a moment. */
     public record Restoring(String accountId, String sourceName, String targetName, long atMillis)
+            implements Subject {}
+
+    /** Exports a table to a bucket, or imports one from there. */
+    public record Transferring(
+            TransferSpec.Kind kind, String accountId, String tableName, String bucket)
             implements Subject {}
 
     /** The state of a job. */
@@ -82,13 +91,23 @@ public record Job(
     /** Returns the job after its end. It keeps its counts and drops the key of its checkpoint. */
     public Job ended(State outcome, String why, long nowMillis) {
         JobProgress counts =
-                new JobProgress(Optional.empty(), progress.items(), progress.sizeBytes());
+                new JobProgress(
+                        Optional.empty(),
+                        progress.items(),
+                        progress.sizeBytes(),
+                        progress.files().withoutPosition());
         return new Job(id, subject, startedMillis, nowMillis, outcome, counts, why);
     }
 
     public static void write(BinaryWriter writer, Job job) {
         writer.writeVarint(job.id);
         switch (job.subject) {
+            case Transferring transfer -> {
+                writer.writeByte(transfer.kind() == TransferSpec.Kind.EXPORT ? EXPORT : IMPORT);
+                writer.writeString(transfer.accountId());
+                writer.writeString(transfer.tableName());
+                writer.writeString(transfer.bucket());
+            }
             case Restoring restoring -> {
                 writer.writeByte(RESTORE);
                 writer.writeString(restoring.accountId());
@@ -103,6 +122,7 @@ public record Job(
         Fields.writeOptional(writer, job.progress.after(), Fields::writeKey);
         writer.writeVarint(job.progress.items());
         writer.writeVarint(job.progress.sizeBytes());
+        writeFiles(writer, job.progress.files());
         writer.writeString(job.detail);
     }
 
@@ -116,12 +136,49 @@ public record Job(
                 new JobProgress(
                         Fields.readOptional(reader, Fields::readKey),
                         reader.readVarint(),
+                        reader.readVarint(),
+                        readFiles(reader)),
+                reader.readString());
+    }
+
+    private static void writeFiles(BinaryWriter writer, FileProgress files) {
+        FileProgress.Position position = files.position();
+        writer.writeVarint(files.files());
+        writer.writeString(position.key());
+        writer.writeString(position.version());
+        writer.writeVarint(position.records());
+        writer.writeVarint(position.bytesBefore());
+        writer.writeVarint(position.bytesRead());
+        writer.writeVarint(position.bytesTotal());
+        writer.writeVarint(files.textBytes());
+        writer.writeVarint(files.errors());
+        writer.writeString(files.firstError());
+    }
+
+    private static FileProgress readFiles(BinaryReader reader) {
+        return new FileProgress(
+                reader.readVarint(),
+                new FileProgress.Position(
+                        reader.readString(),
+                        reader.readString(),
+                        reader.readVarint(),
+                        reader.readVarint(),
+                        reader.readVarint(),
                         reader.readVarint()),
+                reader.readVarint(),
+                reader.readVarint(),
                 reader.readString());
     }
 
     private static Subject readSubject(BinaryReader reader) {
         int kind = reader.readByte();
+        if (kind == EXPORT || kind == IMPORT) {
+            return new Transferring(
+                    kind == EXPORT ? TransferSpec.Kind.EXPORT : TransferSpec.Kind.IMPORT,
+                    reader.readString(),
+                    reader.readString(),
+                    reader.readString());
+        }
         if (kind != RESTORE) {
             throw Fields.unknown("kind of job", kind);
         }

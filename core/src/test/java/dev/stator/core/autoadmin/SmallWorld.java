@@ -98,6 +98,7 @@ public final class SmallWorld {
 
         public Optional<ArchivePort> archive = Optional.empty();
         public JobWorker worker = JobWorker.NONE;
+        public boolean hasBuckets;
 
         public Host(NodeId node) {
             this.node = node;
@@ -134,6 +135,11 @@ public final class SmallWorld {
                         @Override
                         public JobWorker jobWorker() {
                             return worker;
+                        }
+
+                        @Override
+                        public boolean hasBuckets() {
+                            return hasBuckets;
                         }
 
                         @Override

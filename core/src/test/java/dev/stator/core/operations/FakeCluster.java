@@ -520,6 +520,7 @@ final class FakeCluster {
                         FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutRecovery _,
                         AdminRequest.RestoreCluster _,
+                        AdminRequest.AboutTransfers _,
                         AdminRequest.AboutJobs _ ->
                         FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ ->

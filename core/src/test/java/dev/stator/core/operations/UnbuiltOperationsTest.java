@@ -23,8 +23,6 @@ class UnbuiltOperationsTest {
     private static final Set<Operation> ANSWERING =
             EnumSet.of(
                     Operation.LIST_BACKUPS,
-                    Operation.LIST_EXPORTS,
-                    Operation.LIST_IMPORTS,
                     Operation.LIST_GLOBAL_TABLES,
                     Operation.LIST_CONTRIBUTOR_INSIGHTS,
                     Operation.DESCRIBE_KINESIS_STREAMING_DESTINATION,

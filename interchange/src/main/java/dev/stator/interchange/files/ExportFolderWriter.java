@@ -1,9 +1,8 @@
 package dev.stator.interchange.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.stator.interchange.json.JsonWriter;
-import java.io.ByteArrayOutputStream;
+import dev.stator.model.Bytes;
+import java.util.Optional;
+import java.util.Objects;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -13,18 +12,13 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
-import tools.jackson.core.JsonGenerator;
 
 /** Writes an export as the service does, see {@link ExportFolder}. */
 public final class ExportFolderWriter {
-    private static final String ROOT = "AWSDynamoDB";
-
-    private final Path folder;
+    private final Path parent;
+    private final ExportLayout layout;
     private final Instant start;
     private final List<DataFile> files = new ArrayList<>();
 
@@ -38,15 +32,15 @@ public final class ExportFolderWriter {
     /** Makes a folder for one export below another one. */
     public ExportFolderWriter(Path parent, Instant start, int random) throws IOException {
         this.start = start.truncatedTo(ChronoUnit.MILLIS);
-        String name = "%014d-%08x".formatted(start.toEpochMilli(), random);
-        folder = parent.resolve(ROOT).resolve(name);
-        Files.createDirectories(folder.resolve(ExportFolder.DATA));
-        Files.createFile(folder.resolve(ExportFolder.STARTED));
+        this.parent = parent;
+        layout = new ExportLayout("", "%014d-%08x".formatted(start.toEpochMilli(), random));
+        Files.createDirectories(parent.resolve(layout.dataFolder(false)));
+        Files.createFile(parent.resolve(layout.startedKey()));
     }
 
     /** Where it is. */
     public Path folder() {
-        return folder;
+        return Objects.requireNonNull(parent.resolve(layout.startedKey()).getParent());
     }
 
     /** Begins a data file. */
@@ -58,14 +52,14 @@ public final class ExportFolderWriter {
 
     /** A file of the export. Owned by one thread. */
     public final class DataFile implements AutoCloseable {
-        private final String name;
+        private final String key;
         private final MessageDigest digest = ExportFolder.md5();
         private final OutputStream out;
         private long items;
 
         private DataFile(String name) throws IOException {
-            this.name = name;
-            Path path = folder.resolve(ExportFolder.DATA).resolve(name);
+            this.key = layout.dataFolder(false) + name;
+            Path path = parent.resolve(key);
             out = new GZIPOutputStream(new DigestOutputStream(Files.newOutputStream(path), digest));
         }
 
@@ -80,72 +74,25 @@ public final class ExportFolderWriter {
             out.close();
         }
 
-        private void describe(JsonGenerator json) {
-            byte[] sum = digest.digest();
-            json.writeNumberProperty("itemCount", items);
-            json.writeStringProperty("md5Checksum", Base64.getEncoder().encodeToString(sum));
-            json.writeStringProperty("etag", HexFormat.of().formatHex(sum));
-            json.writeStringProperty("dataFileS3Key", key(ExportFolder.DATA + "/" + name));
+        private ExportLayout.Entry entry() {
+            return new ExportLayout.Entry(key, items, Bytes.wrap(digest.digest()));
         }
-    }
-
-    private String key(String name) {
-        return ROOT + "/" + folder.getFileName() + "/" + name;
     }
 
     /** Writes the manifests, after all files were closed: an export without them is none. */
     public synchronized void finish(Table table, Instant end) throws IOException {
-        ByteArrayOutputStream lines = new ByteArrayOutputStream();
-        long items = 0;
-        for (DataFile file : files) {
-            items += file.items;
-            lines.writeBytes(object(file::describe));
-            lines.write('\n');
-        }
-        write(ExportFolder.FILES_MANIFEST, lines.toByteArray());
-        long count = items;
-        write(
-                ExportFolder.SUMMARY_MANIFEST,
-                object(json -> {
-                    json.writeStringProperty("version", "2020-06-30");
-                    json.writeStringProperty(
-                            "exportArn", table.arn + "/export/" + folder.getFileName());
-                    json.writeStringProperty("startTime", start.toString());
-                    json.writeStringProperty(
-                            "endTime", end.truncatedTo(ChronoUnit.MILLIS).toString());
-                    json.writeStringProperty("tableArn", table.arn);
-                    json.writeStringProperty("tableId", table.id);
-                    json.writeStringProperty("exportTime", start.toString());
-                    json.writeNullProperty("s3Bucket");
-                    json.writeNullProperty("s3Prefix");
-                    json.writeNullProperty("s3SseAlgorithm");
-                    json.writeNullProperty("s3SseKmsKeyId");
-                    json.writeStringProperty(
-                            "manifestFilesS3Key", key(ExportFolder.FILES_MANIFEST));
-                    json.writeNumberProperty("billedSizeBytes", 0);
-                    json.writeNumberProperty("itemCount", count);
-                    json.writeStringProperty("outputFormat", "DYNAMODB_JSON");
-                    json.writeStringProperty("exportType", "FULL_EXPORT");
-                }));
-    }
-
-    private static byte[] object(Consumer<JsonGenerator> members) {
-        ByteArrayOutputStream target = new ByteArrayOutputStream();
-        try (JsonGenerator json = JsonWriter.to(target)) {
-            json.writeStartObject();
-            members.accept(json);
-            json.writeEndObject();
-        }
-        return target.toByteArray();
-    }
-
-    private void write(String name, byte[] content) throws IOException {
-        byte[] sum = ExportFolder.md5().digest(content);
-        for (String ending : ExportFolder.CHECKSUM_ENDINGS) {
-            Files.write(
-                    folder.resolve(name.replace(".json", ending)),
-                    Base64.getEncoder().encodeToString(sum).getBytes(UTF_8));
-        }
-        Files.write(folder.resolve(name), content);
+        layout.writeManifests(
+                new ExportLayout.Summary(
+                        table.arn,
+                        table.id,
+                        start,
+                        end,
+                        start,
+                        Optional.empty(),
+                        ExportLayout.Destination.NONE,
+                        "DYNAMODB_JSON",
+                        0),
+                files.stream().map(DataFile::entry).toList(),
+                (key, content) -> Files.write(parent.resolve(key), content));
     }
 }

@@ -66,7 +66,7 @@ record IonRecord(Place place, byte[] text) implements ItemRecord {
         } catch (ApiException e) {
             throw new BadRecordException(place, e.error().message());
         } catch (IonException | IOException | IllegalArgumentException | ArithmeticException e) {
-            throw new BadRecordException(
+            throw BadRecordException.malformed(
                     place, "no Ion: " + Shown.text(String.valueOf(e.getMessage())));
         }
     }

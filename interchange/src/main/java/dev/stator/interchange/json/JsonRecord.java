@@ -32,7 +32,7 @@ public record JsonRecord(Place place, byte[] text, PlainTypes types) implements 
             }
             throw new BadRecordException(place, "an item is an object, in {}");
         } catch (Documents.MalformedException e) {
-            throw new BadRecordException(
+            throw BadRecordException.malformed(
                     placeOf(e.offset()),
                     TextFile.isUtf8(text)
                             ? String.valueOf(e.getMessage())

@@ -20,8 +20,8 @@ import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/** Builds the client of the archive's bucket, and reads its failures. */
-final class S3Clients {
+/** Builds the clients of the archive and of the buckets, and reads their failures. */
+public final class S3Clients {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
@@ -35,7 +35,7 @@ final class S3Clients {
     private S3Clients() {}
 
     /** Prepares a client with the SDK's chains of credentials and regions. */
-    static S3ClientBuilder ofEnvironment(Optional<URI> configured) {
+    public static S3ClientBuilder ofEnvironment(Optional<URI> configured) {
         Optional<URI> endpoint =
                 configured
                         .or(() -> variable("AWS_ENDPOINT_URL_S3"))
@@ -91,7 +91,7 @@ final class S3Clients {
     }
 
     /** Returns the cause of a failure in one short line. */
-    static String describe(RuntimeException failure) {
+    public static String describe(RuntimeException failure) {
         if (failure instanceof AwsServiceException refusal && refusal.awsErrorDetails() != null) {
             var details = refusal.awsErrorDetails();
             return details.errorCode() == null

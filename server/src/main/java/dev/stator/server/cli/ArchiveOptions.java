@@ -1,5 +1,7 @@
 package dev.stator.server.cli;
 
+import dev.stator.server.config.BucketSettings;
+import dev.stator.server.config.BucketStore;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import java.net.URI;
@@ -8,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The flags of the archive, for one command. */
+/** The flags of the archive and of the buckets, for one command. */
 final class ArchiveOptions {
     private final OptionSpec location =
             OptionSpec.builder("--archive")
@@ -33,6 +35,14 @@ final class ArchiveOptions {
                     .description(
                             "Encrypt the archive with the first key of this file, as 'openssl rand -hex 32' prints one.")
                     .build();
+    private final OptionSpec bucketStore =
+            OptionSpec.builder("--bucket-store")
+                    .type(BucketStore.class)
+                    .converters(SharedOptions.converter(text -> BucketStore.parse(text, Path::of)))
+                    .paramLabel("PLACE")
+                    .description(
+                            "Find the buckets of exports and imports as folders of this directory, or at this URL of an S3 server.")
+                    .build();
     private final OptionSpec spool =
             mib(
                     "--archive-spool",
@@ -53,6 +63,7 @@ final class ArchiveOptions {
 
     void addToNode(CommandSpec spec) {
         spec.addOption(location).addOption(endpoint).addOption(keyFile).addOption(spool);
+        spec.addOption(bucketStore);
     }
 
     void addToStart(CommandSpec spec) {
@@ -69,5 +80,9 @@ final class ArchiveOptions {
                         Optional.ofNullable(spool.getValue()),
                         Optional.ofNullable(size.getValue()))
                 .over(ofFile);
+    }
+
+    BucketSettings over(BucketSettings ofFile) {
+        return ofFile.in(Optional.ofNullable(bucketStore.getValue()));
     }
 }

@@ -192,6 +192,7 @@ final class NodeCommand implements Callable<Integer> {
                         .withThrottling(
                                 Objects.requireNonNullElse(
                                         throttling.getValue(), read.throttling()))
+                        .withBuckets(archive.over(read.buckets()))
                         .withArchive(archive.over(read.archive()).checkedForNode());
         return ServerRun.run(
                         () -> launcher.start(given),

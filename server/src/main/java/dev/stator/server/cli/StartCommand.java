@@ -167,6 +167,7 @@ final class StartCommand implements Callable<Integer> {
         return read.withScrub(scrub.over(read.scrub()))
                 .withThrottling(
                         Objects.requireNonNullElse(throttling.getValue(), read.throttling()))
+                .withBuckets(archive.over(read.buckets()))
                 .withArchive(archive.over(read.archive()).checked())
                 .withSeed(
                         Optional.<Path>ofNullable(seed.getValue())

@@ -125,6 +125,7 @@ public final class ConfigFile {
         ScrubLimits scrub = scrub();
         ThrottlingMode throttling = throttling();
         ArchiveSettings archive = archive(top.parsed("archiveSize", ArchiveSettings::mib));
+        BucketSettings buckets = BucketSettings.read(top, this::path);
         top.refuseOtherKeys();
         if (dataDir.isPresent() && inMemory.orElse(false)) {
             throw top.refuse("inMemory", "true contradicts dataDir");
@@ -137,7 +138,8 @@ public final class ConfigFile {
                         http, dataLocation(flags, dataDir, inMemory.orElse(false)), access, metrics)
                 .withScrub(scrub)
                 .withThrottling(throttling)
-                .withArchive(archive);
+                .withArchive(archive)
+                .withBuckets(buckets);
     }
 
     private static DataLocation dataLocation(
@@ -191,6 +193,7 @@ public final class ConfigFile {
         ScrubLimits scrub = scrub();
         ThrottlingMode throttling = throttling();
         ArchiveSettings archive = archive(Optional.empty());
+        BucketSettings buckets = BucketSettings.read(top, this::path);
         top.refuseOtherKeys();
         Set<String> zones = new LinkedHashSet<>();
         nodes.forEach(node -> zones.add(node.zone()));
@@ -212,6 +215,7 @@ public final class ConfigFile {
                     flags.addsZone(),
                     scrub,
                     archive,
+                    buckets,
                     throttling);
         } catch (ConfigException e) {
             throw new ConfigException(fileName + ": " + e.line());

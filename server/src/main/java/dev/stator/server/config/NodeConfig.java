@@ -27,6 +27,7 @@ public record NodeConfig(
         boolean addsZone,
         ScrubLimits scrub,
         ArchiveSettings archive,
+        BucketSettings buckets,
         ThrottlingMode throttling) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
@@ -55,6 +56,7 @@ public record NodeConfig(
                 false,
                 ScrubLimits.DEFAULT,
                 ArchiveSettings.NONE,
+                BucketSettings.NONE,
                 ThrottlingMode.OFF);
     }
 
@@ -70,6 +72,7 @@ public record NodeConfig(
                 addsZone,
                 limits,
                 archive,
+                buckets,
                 throttling);
     }
 
@@ -84,6 +87,23 @@ public record NodeConfig(
                 whenEmpty,
                 addsZone,
                 scrub,
+                settings,
+                buckets,
+                throttling);
+    }
+
+    public NodeConfig withBuckets(BucketSettings settings) {
+        return new NodeConfig(
+                name,
+                nodes,
+                access,
+                metrics,
+                featureLevel,
+                rpcTls,
+                whenEmpty,
+                addsZone,
+                scrub,
+                archive,
                 settings,
                 throttling);
     }
@@ -100,6 +120,7 @@ public record NodeConfig(
                 addsZone,
                 scrub,
                 archive,
+                buckets,
                 mode);
     }
 

@@ -1,5 +1,7 @@
 package dev.stator.server.embedded;
 
+import dev.stator.server.runtime.JobPorts;
+import dev.stator.server.buckets.Buckets;
 import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
@@ -57,6 +59,7 @@ public final class EmbeddedCluster implements RunningServer {
     private final MemoryBudget memory;
     private final ZoneDirectories zones;
     private final ProcessArchive archive;
+    private final Optional<Buckets> buckets;
     private final KnownThrottling throttling;
     private final IndexProgress indexes = new IndexProgress();
     private final LocalTransport transport = new LocalTransport();
@@ -75,6 +78,7 @@ public final class EmbeddedCluster implements RunningServer {
                 ProcessMemory.budget(
                         EmbeddedConfig.ZONES.size(),
                         config.data() instanceof DataLocation.Directory);
+        this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofEmbedded(config.archive(), config.data(), memory);
         this.throttling = new KnownThrottling(config.throttling());
         this.zones = new ZoneDirectories(config.data());
@@ -199,7 +203,7 @@ public final class EmbeddedCluster implements RunningServer {
                 memory,
                 scrub,
                 archive,
-                routers.loads(watchLoop),
+                new JobPorts(routers.loads(watchLoop), buckets),
                 throttling);
     }
 

@@ -65,7 +65,7 @@ final class CreateTableCodec {
                 case "TableName" -> tableName = in.string();
                 case "AttributeDefinitions" ->
                         attributeDefinitions =
-                                KeySchemaReader.attributeDefinitions(in, ofDefinitions);
+                                KeySchemaReader.attributeDefinitions(in, "", ofDefinitions);
                 case "KeySchema" ->
                         keySchema =
                                 KeySchemaReader.keySchema(

@@ -22,6 +22,7 @@ final class IndexReader {
      */
     enum Place {
         TABLE("localSecondaryIndexes", "globalSecondaryIndexes"),
+        IMPORT("", "tableCreationParameters.globalSecondaryIndexes"),
         OVERRIDE("localSecondaryIndexOverride", "globalSecondaryIndexOverride");
 
         private final String local;

@@ -1,5 +1,7 @@
 package dev.stator.server.json;
 
+import dev.stator.core.jobs.FileProgress;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.operations.api.CancelJobRequest;
 import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.api.ListJobsRequest;
@@ -54,6 +56,9 @@ final class JobsCodec {
             }
             out.writeNumberProperty("Items", job.progress().items());
             out.writeNumberProperty("Bytes", job.progress().sizeBytes());
+            if (job.progress().files().errors() > 0) {
+                out.writeNumberProperty("Errors", job.progress().files().errors());
+            }
             if (job.state() != Job.State.FAILED && job.state() != Job.State.CANCELLED) {
                 out.writeNumberProperty("Percent", percent(job));
             }
@@ -65,6 +70,13 @@ final class JobsCodec {
 
     private static void write(Job.Subject subject, JsonGenerator out) {
         switch (subject) {
+            case Job.Transferring(var kind, String accountId, String table, String bucket) -> {
+                boolean isExport = kind == TransferSpec.Kind.EXPORT;
+                out.writeStringProperty("Kind", kind.name());
+                out.writeStringProperty("Account", accountId);
+                out.writeStringProperty("Source", isExport ? table : "s3://" + bucket);
+                out.writeStringProperty("Target", isExport ? "s3://" + bucket : table);
+            }
             case Job.Restoring restoring -> {
                 out.writeStringProperty("Kind", "RESTORE");
                 out.writeStringProperty("Account", restoring.accountId());
@@ -77,8 +89,14 @@ final class JobsCodec {
 
     /**
      * Items are taken in the order of their keys' hashes, so the checkpoint's hash tells the share.
+     * An import goes by the bytes of its objects.
      */
     private static long percent(Job job) {
+        FileProgress.Position read = job.progress().files().position();
+        if (read.bytesTotal() > 0) {
+            return Math.min(
+                    PERCENT, PERCENT * (read.bytesBefore() + read.bytesRead()) / read.bytesTotal());
+        }
         return job.state() == Job.State.DONE
                 ? PERCENT
                 : job.progress()

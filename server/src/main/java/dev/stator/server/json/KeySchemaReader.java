@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class KeySchemaReader {
     private KeySchemaReader() {}
 
-    static List<AttributeDefinition> attributeDefinitions(RequestReader in, Violations violations) {
+    static List<AttributeDefinition> attributeDefinitions(
+            RequestReader in, String parent, Violations violations) {
         List<AttributeDefinition> definitions = new ArrayList<>();
         in.beginList();
         while (in.nextElement()) {
-            String path = "attributeDefinitions." + (definitions.size() + 1) + ".member";
+            String path = parent + "attributeDefinitions." + (definitions.size() + 1) + ".member";
             definitions.add(attributeDefinition(in, path, violations));
         }
         return definitions;

@@ -2,6 +2,9 @@ package dev.stator.server.json;
 
 import dev.stator.core.operations.api.ThrottlingResponse;
 import dev.stator.core.operations.api.RestoreClusterResponse;
+import dev.stator.core.operations.api.ListTransfersResponse;
+import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.transfer.TransferSpec.Kind;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ArchiveResponse;
@@ -70,6 +73,7 @@ final class OperationCodecs {
         addItems();
         addStatements();
         addTables();
+        addTransfers();
         addTagsAndPolicies();
         addStreams();
         add(Operation.LIST_NODES, NodesCodec::readList, NodesResponse.class, NodesCodec::write);
@@ -239,6 +243,23 @@ final class OperationCodecs {
                 ClusterRestoreCodec::write);
         add(Operation.LIST_JOBS, JobsCodec::readList, JobsResponse.class, JobsCodec::write);
         add(Operation.CANCEL_JOB, JobsCodec::readCancel, JobsResponse.class, JobsCodec::write);
+    }
+
+    private void addTransfers() {
+        add(
+                Operation.EXPORT_TABLE_TO_POINT_IN_TIME,
+                ExportCodec::read,
+                TransferResponse.class,
+                TransfersCodec::write);
+        add(
+                Operation.LIST_EXPORTS,
+                in -> TransfersCodec.readList(Kind.EXPORT, in),
+                ListTransfersResponse.class,
+                TransfersCodec::write);
+        readers.put(Operation.IMPORT_TABLE, ImportCodec::read);
+        readers.put(Operation.LIST_IMPORTS, in -> TransfersCodec.readList(Kind.IMPORT, in));
+        readers.put(Operation.DESCRIBE_EXPORT, in -> TransferMembers.readDescribe(Kind.EXPORT, in));
+        readers.put(Operation.DESCRIBE_IMPORT, in -> TransferMembers.readDescribe(Kind.IMPORT, in));
     }
 
     private void addTagsAndPolicies() {

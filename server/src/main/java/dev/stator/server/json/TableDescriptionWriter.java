@@ -1,5 +1,6 @@
 package dev.stator.server.json;
 
+import dev.stator.model.table.BillingMode;
 import dev.stator.core.operations.api.AttributeDefinition;
 import dev.stator.core.operations.api.BillingModeSummary;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
@@ -50,6 +51,54 @@ final class TableDescriptionWriter {
         table.billingModeSummary().ifPresent(summary -> writeThroughputMode(summary, out));
         table.warmThroughput().ifPresent(warm -> writeWarm(warm, out));
         out.writeEndObject();
+    }
+
+    /** Writes what an import was asked to create. */
+    static void writeCreationParameters(TableDescription table, JsonGenerator out) {
+        BillingMode mode =
+                table.billingModeSummary()
+                        .map(BillingModeSummary::billingMode)
+                        .orElse(BillingMode.PROVISIONED);
+        out.writeObjectPropertyStart("TableCreationParameters");
+        out.writeStringProperty("TableName", table.tableName());
+        writeDefinitions(table.attributeDefinitions(), out);
+        writeKeySchema(table.keySchema(), out);
+        out.writeStringProperty("BillingMode", mode.name());
+        table.provisionedThroughput().ifPresent(units -> writeAsked(units, out));
+        table.onDemandThroughput().ifPresent(bounds -> writeOnDemand(bounds, out));
+        table.sseDescription()
+                .ifPresent(sse -> {
+                    out.writeObjectPropertyStart("SSESpecification");
+                    out.writeBooleanProperty("Enabled", true);
+                    sse.sseType()
+                            .ifPresent(type -> out.writeStringProperty("SSEType", type.name()));
+                    StringsWriter.writeOptional("KMSMasterKeyId", sse.kmsMasterKeyArn(), out);
+                    out.writeEndObject();
+                });
+        if (!table.globalSecondaryIndexes().isEmpty()) {
+            out.writeArrayPropertyStart("GlobalSecondaryIndexes");
+            for (GlobalSecondaryIndexDescription index : table.globalSecondaryIndexes()) {
+                out.writeStartObject();
+                out.writeStringProperty("IndexName", index.indexName());
+                writeKeySchema(index.keySchema(), out);
+                writeProjection(index.projection(), out);
+                index.provisionedThroughput().ifPresent(units -> writeAsked(units, out));
+                index.onDemandThroughput().ifPresent(bounds -> writeOnDemand(bounds, out));
+                out.writeEndObject();
+            }
+            out.writeEndArray();
+        }
+        out.writeEndObject();
+    }
+
+    /** A table that is billed on demand is described with zero units, and was asked for none. */
+    private static void writeAsked(ProvisionedThroughputDescription units, JsonGenerator out) {
+        if (units.readCapacityUnits() > 0) {
+            out.writeObjectPropertyStart("ProvisionedThroughput");
+            out.writeNumberProperty("ReadCapacityUnits", units.readCapacityUnits());
+            out.writeNumberProperty("WriteCapacityUnits", units.writeCapacityUnits());
+            out.writeEndObject();
+        }
     }
 
     private static void writeDefinitions(List<AttributeDefinition> definitions, JsonGenerator out) {

@@ -64,12 +64,6 @@ final class UnbuiltCodec {
         if (isOfInsights(operation)) {
             checkLength("IndexName", indexName);
         }
-        if (operation == Operation.EXPORT_TABLE_TO_POINT_IN_TIME) {
-            tableName = resource;
-            if (resource == null || !resource.startsWith("arn:")) {
-                throw ApiException.validation("Invalid TableArn: Invalid Table ARN");
-            }
-        }
         return new UnbuiltRequest(
                 operation,
                 Optional.ofNullable(tableName),
@@ -108,9 +102,6 @@ final class UnbuiltCodec {
     private static String resourceMember(Operation operation) {
         return switch (operation) {
             case DESCRIBE_BACKUP, DELETE_BACKUP, RESTORE_TABLE_FROM_BACKUP -> "BackupArn";
-            case EXPORT_TABLE_TO_POINT_IN_TIME -> "TableArn";
-            case DESCRIBE_EXPORT -> "ExportArn";
-            case DESCRIBE_IMPORT -> "ImportArn";
             case CREATE_GLOBAL_TABLE,
                     DESCRIBE_GLOBAL_TABLE,
                     UPDATE_GLOBAL_TABLE,
@@ -131,9 +122,6 @@ final class UnbuiltCodec {
             case CREATE_BACKUP -> List.of("BackupName");
             case RESTORE_TABLE_FROM_BACKUP -> List.of("TargetTableName", "BackupArn");
 
-            case EXPORT_TABLE_TO_POINT_IN_TIME -> List.of("TableArn", "S3Bucket");
-            case IMPORT_TABLE ->
-                    List.of("S3BucketSource", "InputFormat", "TableCreationParameters");
             case CREATE_GLOBAL_TABLE -> List.of("GlobalTableName", "ReplicationGroup");
             case UPDATE_GLOBAL_TABLE -> List.of("GlobalTableName", "ReplicaUpdates");
             case ENABLE_KINESIS_STREAMING_DESTINATION,
@@ -151,13 +139,7 @@ final class UnbuiltCodec {
 
     private static boolean requiresTable(Operation operation) {
         return switch (operation) {
-            case LIST_BACKUPS,
-                    LIST_EXPORTS,
-                    LIST_IMPORTS,
-                    LIST_GLOBAL_TABLES,
-                    LIST_CONTRIBUTOR_INSIGHTS,
-                    IMPORT_TABLE ->
-                    false;
+            case LIST_BACKUPS, LIST_GLOBAL_TABLES, LIST_CONTRIBUTOR_INSIGHTS -> false;
             default -> resourceMember(operation).isEmpty() || isKinesis(operation);
         };
     }
@@ -186,8 +168,6 @@ final class UnbuiltCodec {
     static void write(UnbuiltResponse response, JsonGenerator out) {
         switch (response.operation()) {
             case LIST_BACKUPS -> writeNone("BackupSummaries", out);
-            case LIST_EXPORTS -> writeNone("ExportSummaries", out);
-            case LIST_IMPORTS -> writeNone("ImportSummaryList", out);
             case LIST_GLOBAL_TABLES -> writeNone("GlobalTables", out);
             case LIST_CONTRIBUTOR_INSIGHTS -> writeNone("ContributorInsightsSummaries", out);
             case DESCRIBE_KINESIS_STREAMING_DESTINATION -> {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * checked as if it were, so that a client that errs learns of it. One for each request.
  */
 final class UnbuiltMembers {
-    private static final Set<String> INTEGERS = Set.of("Limit", "MaxResults", "PageSize");
+    private static final Set<String> INTEGERS = Set.of("Limit", "MaxResults");
     private static final StringMember BACKUP_NAME = new StringMember("backupName", 3, 255, true);
     private static final StringMember STREAM_ARN = new StringMember("streamArn", 37, 1024, false);
     private static final List<String> INSIGHTS_ACTIONS = List.of("ENABLE", "DISABLE");
@@ -100,7 +100,6 @@ final class UnbuiltMembers {
     private static NumberMember limit(String member) {
         return switch (member) {
             case "MaxResults" -> new NumberMember("maxResults", 0, 100);
-            case "PageSize" -> new NumberMember("pageSize", 1, 25);
             default -> new NumberMember("limit", 1, Integer.MAX_VALUE);
         };
     }

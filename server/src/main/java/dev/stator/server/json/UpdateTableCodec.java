@@ -40,7 +40,7 @@ final class UpdateTableCodec {
             switch (member) {
                 case "TableName" -> tableName = in.string();
                 case "AttributeDefinitions" ->
-                        attributeDefinitions = KeySchemaReader.attributeDefinitions(in, nested);
+                        attributeDefinitions = KeySchemaReader.attributeDefinitions(in, "", nested);
                 case "GlobalSecondaryIndexUpdates" ->
                         indexUpdates = IndexReader.updates(in, nested);
                 case "ReplicaUpdates" -> replicaUpdates = ReplicaUpdateReader.read(in, nested);

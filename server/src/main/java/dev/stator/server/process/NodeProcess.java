@@ -1,5 +1,7 @@
 package dev.stator.server.process;
 
+import dev.stator.server.runtime.JobPorts;
+import dev.stator.server.buckets.Buckets;
 import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
@@ -80,6 +82,7 @@ final class NodeProcess implements RunningServer {
     private final MemoryBudget memory;
     private final NodeSecurity security;
     private final Optional<ProcessArchive> archive;
+    private final Optional<Buckets> buckets;
     private final WallClocks clocks;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -112,6 +115,7 @@ final class NodeProcess implements RunningServer {
         this.processors = processors;
         this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
         this.config = config;
+        this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofNode(config.archive());
         this.security = NodeSecurity.start(config);
         parts.push(security);
@@ -254,7 +258,7 @@ final class NodeProcess implements RunningServer {
                         .with(config.scrub())
                         .withArchive(
                                 archive.map(opened -> opened.accessOf(genesis.clusterId())),
-                                own.loads(threads.rpc().next())),
+                                new JobPorts(own.loads(threads.rpc().next()), buckets)),
                 files,
                 transport,
                 threads.ofLoops(),

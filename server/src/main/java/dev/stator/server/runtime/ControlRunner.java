@@ -61,7 +61,11 @@ public final class ControlRunner implements EventLoop.Owner {
                 new MemDs(
                         Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
         memDs.become(plan.founders());
-        this.jobs = plan.archive().map(access -> new JobRunner(plan, access, this::jobsFailed));
+        boolean hasBuckets = plan.jobs().buckets().isPresent();
+        this.jobs =
+                plan.archive().isPresent() || hasBuckets
+                        ? Optional.of(new JobRunner(plan, this::jobsFailed))
+                        : Optional.empty();
         this.admin =
                 new AutoAdmin(
                         Address.admin(plan.self()),
@@ -77,7 +81,8 @@ public final class ControlRunner implements EventLoop.Owner {
                                 replicas,
                                 plan.shardsOfEachTable(),
                                 jobs.map(JobRunner::worker).orElse(JobWorker.NONE),
-                                jobs.map(JobRunner::oldArchives),
+                                hasBuckets,
+                                jobs.flatMap(JobRunner::oldArchives),
                                 plan.archive()
                                         .filter(access -> access.settleLagMillis() == 0)
                                         .isPresent(),
@@ -99,10 +104,16 @@ public final class ControlRunner implements EventLoop.Owner {
             OwnReplicas replicas,
             int shardsOfEachTable,
             JobWorker jobWorker,
+            boolean hasBuckets,
             Optional<OldArchivePort> oldArchives,
             boolean settlesAtOnce,
             Optional<ArchivePort> archive)
             implements AdminHost {
+        @Override
+        public long incrementMillisMin() {
+            return Long.getLong("stator.incrementMillisMin", INCREMENT_MILLIS_MIN);
+        }
+
         @Override
         public NodeUsage usage() {
             return gauge.look();

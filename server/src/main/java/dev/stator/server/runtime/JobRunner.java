@@ -1,5 +1,10 @@
 package dev.stator.server.runtime;
 
+import java.util.Optional;
+import dev.stator.storage.archive.jobs.JobRun;
+import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.server.transfer.TransferRuns;
+import java.io.IOException;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.storage.archive.old.OldSource;
 import dev.stator.server.archive.OldArchiveRunner;
@@ -18,12 +23,36 @@ import java.util.function.Consumer;
 final class JobRunner implements AutoCloseable {
     private final ArchiveWorker worker;
     private final StepThread thread;
-    private final OldArchiveRunner old;
+    private final Optional<OldArchiveRunner> old;
 
-    JobRunner(NodePlan plan, ArchiveAccess archive, Consumer<Throwable> onFailure) {
-        // The other half is for the batches in flight.
+    JobRunner(NodePlan plan, Consumer<Throwable> onFailure) {
+        old =
+                plan.archive()
+                        .map(archive ->
+                                new OldArchiveRunner(
+                                        plan.name(),
+                                        archive,
+                                        plan.memory().archivistBytes(),
+                                        onFailure));
+        ItemSource source = sourceOf(plan, old);
+        worker =
+                new ArchiveWorker(
+                        source,
+                        new TransferRuns(plan.jobs().buckets(), source),
+                        new JobRun.Surroundings(plan.jobs().loads(), System::nanoTime, this::wake));
+        thread = new StepThread(plan.name() + "-jobs", worker::step, onFailure);
+    }
+
+    private static ItemSource sourceOf(NodePlan plan, Optional<OldArchiveRunner> old) {
+        ArchiveAccess archive = plan.archive().orElse(null);
+        if (archive == null) {
+            return (_, _) -> {
+                throw new IOException("this node reads no archive");
+            };
+        }
+        // The other half is for the batches in flight, or for the second cursor of an export.
         long readerBytes = plan.memory().restoreBytes() / 2;
-        ArchiveSource source =
+        ArchiveSource own =
                 new ArchiveSource(
                         epoch ->
                                 new Epoch(
@@ -32,14 +61,7 @@ final class JobRunner implements AutoCloseable {
                                         archive.cluster().toString(),
                                         epoch),
                         readerBytes);
-        old = new OldArchiveRunner(plan.name(), archive, plan.memory().archivistBytes(), onFailure);
-        worker =
-                new ArchiveWorker(
-                        new OldSource(source, old.archives(), readerBytes),
-                        plan.loads(),
-                        System::nanoTime,
-                        this::wake);
-        thread = new StepThread(plan.name() + "-jobs", worker::step, onFailure);
+        return new OldSource(own, old.orElseThrow().archives(), readerBytes);
     }
 
     private void wake() {
@@ -50,18 +72,18 @@ final class JobRunner implements AutoCloseable {
         return worker;
     }
 
-    OldArchivePort oldArchives() {
-        return old.archives();
+    Optional<OldArchivePort> oldArchives() {
+        return old.map(OldArchiveRunner::archives);
     }
 
     void start() {
-        old.start();
+        old.ifPresent(OldArchiveRunner::start);
         thread.start();
     }
 
     @Override
     public void close() {
         thread.close();
-        old.close();
+        old.ifPresent(OldArchiveRunner::close);
     }
 }

@@ -1,7 +1,6 @@
 package dev.stator.server.runtime;
 
 import dev.stator.core.wire.ThrottlingMode;
-import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
@@ -19,7 +18,6 @@ import java.util.Optional;
  * @param shards the same number on all nodes
  * @param indexes shared by all nodes of a cluster that is in one process
  * @param archive empty in a cluster without the setting
- * @param loads leads to a request router of the process, for the writes of jobs
  */
 public record NodePlan(
         String name,
@@ -33,7 +31,7 @@ public record NodePlan(
         MemoryBudget memory,
         ScrubLimits scrub,
         Optional<ArchiveAccess> archive,
-        LoadPort loads,
+        JobPorts jobs,
         KnownThrottling throttling) {
 
     public NodePlan {
@@ -61,8 +59,7 @@ public record NodePlan(
                 memory,
                 ScrubLimits.DEFAULT,
                 Optional.empty(),
-                (_, _, then) ->
-                        then.accept(new LoadPort.Deferred("The process has no request router")),
+                JobPorts.NONE,
                 new KnownThrottling(ThrottlingMode.OFF));
     }
 
@@ -79,7 +76,7 @@ public record NodePlan(
                 memory,
                 scrub,
                 archive,
-                loads,
+                jobs,
                 throttling);
     }
 
@@ -96,17 +93,17 @@ public record NodePlan(
                 memory,
                 limits,
                 archive,
-                loads,
+                jobs,
                 throttling);
     }
 
     public NodePlan with(KnownThrottling known) {
         return new NodePlan(
                 name, self, founders, shards, timing, caches, indexes, news, memory, scrub, archive,
-                loads, known);
+                jobs, known);
     }
 
-    public NodePlan withArchive(Optional<ArchiveAccess> access, LoadPort port) {
+    public NodePlan withArchive(Optional<ArchiveAccess> access, JobPorts port) {
         return new NodePlan(
                 name,
                 self,

@@ -2,6 +2,7 @@ package dev.stator.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
@@ -38,7 +39,7 @@ class EmbeddedNodesTest {
                                 ArchiveSettings.NONE,
                                 new DataLocation.InMemory(),
                                 MemoryBudget.ofProcess(3)),
-                        (_, _, _) -> {},
+                        JobPorts.NONE,
                         new KnownThrottling(ThrottlingMode.OFF));
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();

@@ -3,6 +3,7 @@ package dev.stator.server.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.server.config.BucketSettings;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
@@ -161,6 +162,7 @@ class DiskReplacementTest {
                         false,
                         ScrubLimits.DEFAULT,
                         ArchiveSettings.NONE,
+                        BucketSettings.NONE,
                         ThrottlingMode.OFF);
         return run(config, empty);
     }

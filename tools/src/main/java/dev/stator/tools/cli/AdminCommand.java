@@ -403,7 +403,7 @@ final class AdminCommand {
                 OptionSpec.builder("--cancel")
                         .type(Long.class)
                         .paramLabel("JOB")
-                        .description("Cancel this job. A restore's table is deleted.")
+                        .description("Cancel this job. The table that it fills is deleted.")
                         .build();
 
         Jobs() {

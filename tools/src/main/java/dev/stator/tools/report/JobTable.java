@@ -75,6 +75,11 @@ public final class JobTable {
 
     private static String subject(Map<String, String> job) {
         String kind = job.getOrDefault("Kind", "").toLowerCase(Locale.ROOT);
+        if (kind.equals("export") || kind.equals("import")) {
+            String errors =
+                    job.containsKey("Errors") ? " (" + job.get("Errors") + " not imported)" : "";
+            return "%s %s to %s%s".formatted(kind, job.get("Source"), job.get("Target"), errors);
+        }
         return kind.equals("restore")
                 ? "restore %s to %s as %s"
                         .formatted(job.get("Source"), job.get("RestoreTime"), job.get("Target"))

@@ -1,5 +1,7 @@
 package dev.stator.core.autoadmin.archive;
 
+import dev.stator.core.wire.ArchiveAssignment;
+import java.util.function.Supplier;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.records.TableRecord;
@@ -81,6 +83,15 @@ public final class ArchiveAdmin {
         control.ifPresentOrElse(
                 present -> present.demands().await(isDone, waitNanos, then),
                 () -> context.next(then));
+    }
+
+    /**
+     * Keeps moments of tables in the archive, and these tables archived.
+     *
+     * @param holder is asked with every tick
+     */
+    public void pinBy(Supplier<List<ArchiveAssignment.Pin>> holder) {
+        control.ifPresent(present -> present.tables().pinBy(holder));
     }
 
     /** Asks the archivist to read all objects now, because a reader may have met a bad one. */

@@ -73,6 +73,7 @@ final class ArchiveControl {
         if (context.records().level() < FeatureLevel.ARCHIVE) {
             return;
         }
+        tables.askHolders();
         epoch.advance(!tables.isEmpty());
         status().ifPresent(this::judge);
         Optional<ArchiveStatus> confirmed = confirmed();

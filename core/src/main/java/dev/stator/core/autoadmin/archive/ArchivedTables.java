@@ -1,5 +1,7 @@
 package dev.stator.core.autoadmin.archive;
 
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TableRecords;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
@@ -39,6 +41,11 @@ final class ArchivedTables {
     /** The moments that running restores read, by their targets. */
     private final NavigableMap<TableId, Pin> pins = new TreeMap<>();
 
+    private final List<Supplier<List<Pin>>> holders = new ArrayList<>();
+
+    /** The moments that the holders have last named. */
+    private List<Pin> held = List.of();
+
     private @Nullable List<Table> all;
 
     ArchivedTables(TableRecords records, boolean archivesAll) {
@@ -59,6 +66,19 @@ final class ArchivedTables {
             unpin(record.id());
         }
         return follow(record);
+    }
+
+    void pinBy(Supplier<List<Pin>> holder) {
+        holders.add(holder);
+    }
+
+    void askHolders() {
+        List<Pin> before = held;
+        held = holders.stream().flatMap(holder -> holder.get().stream()).toList();
+        if (!held.equals(before)) {
+            Stream.concat(before.stream(), held.stream())
+                    .forEach(pin -> records.find(pin.table()).ifPresent(this::follow));
+        }
     }
 
     void removed(TableId table) {
@@ -90,7 +110,8 @@ final class ArchivedTables {
     }
 
     private boolean isPinned(TableId table) {
-        return pins.values().stream().anyMatch(pin -> pin.table().equals(table));
+        return Stream.concat(pins.values().stream(), held.stream())
+                .anyMatch(pin -> pin.table().equals(table));
     }
 
     private void forget(TableId table) {
@@ -120,7 +141,7 @@ final class ArchivedTables {
     }
 
     List<Pin> pins() {
-        return List.copyOf(pins.values());
+        return Stream.concat(pins.values().stream(), held.stream()).toList();
     }
 
     List<TableId> ids() {

@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin.context;
 
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
+import java.util.concurrent.TimeUnit;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -17,6 +18,9 @@ import java.util.function.Consumer;
 public interface AdminHost {
     /** The default of {@link #partitionsMax}. */
     int PARTITIONS_MAX = 8_192;
+
+    /** The default of {@link #incrementMillisMin}, which is that of DynamoDB. */
+    long INCREMENT_MILLIS_MIN = TimeUnit.MINUTES.toMillis(15);
 
     /** Called once for each table whose settings name a key for encryption at rest. */
     void keyNamed(TableDescriptor table);
@@ -91,6 +95,16 @@ public interface AdminHost {
     /** Returns the reader of other clusters' archives; empty if the node has no archive. */
     default Optional<OldArchivePort> oldArchives() {
         return Optional.empty();
+    }
+
+    /** Returns whether the worker has buckets for exports and imports. */
+    default boolean hasBuckets() {
+        return false;
+    }
+
+    /** Returns the shortest period of an incremental export. */
+    default long incrementMillisMin() {
+        return INCREMENT_MILLIS_MIN;
     }
 
     /** Returns how full and how busy this node is. */

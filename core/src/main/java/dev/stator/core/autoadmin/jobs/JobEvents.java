@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.jobs;
 
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.wire.Job;
 import java.time.Instant;
 
@@ -11,6 +12,11 @@ final class JobEvents {
     static String of(Job job) {
         String subject =
                 switch (job.subject()) {
+                    case Job.Transferring(var kind, var _, String table, String bucket) ->
+                            kind == TransferSpec.Kind.EXPORT
+                                    ? "the export of table %s to bucket %s".formatted(table, bucket)
+                                    : "the import of table %s from bucket %s"
+                                            .formatted(table, bucket);
                     case Job.Restoring restoring ->
                             "the restore of table %s to %s as %s"
                                     .formatted(
@@ -21,10 +27,15 @@ final class JobEvents {
         String outcome =
                 switch (job.state()) {
                     case RUNNING, WAITING -> "has begun";
-                    case DONE -> "is done: " + job.progress().items() + " items";
+                    case DONE -> "is done: " + job.progress().items() + " items" + errorsOf(job);
                     case FAILED -> "has failed: " + job.detail();
                     case CANCELLED -> "was cancelled";
                 };
         return "job %d, %s, %s".formatted(job.id(), subject, outcome);
+    }
+
+    private static String errorsOf(Job job) {
+        long errors = job.progress().files().errors();
+        return errors == 0 ? "" : ", and " + errors + " that could not be imported";
     }
 }

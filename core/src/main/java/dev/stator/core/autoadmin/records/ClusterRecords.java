@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.records;
 
 import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.core.wire.Job;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
@@ -40,6 +41,7 @@ public final class ClusterRecords {
     private final SystemRecord<EventList> events;
     private final SystemRecord<EpochRecord> epoch;
     private final SystemRecord<JobList> jobs;
+    private final TransferRecords transfers;
 
     /** The stored counters, which are ahead of {@link #counters} by the reserved identifiers. */
     private final SystemRecord<Counters> reserved;
@@ -73,6 +75,7 @@ public final class ClusterRecords {
         events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
         epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
         jobs = new SystemRecord<>(JobList.FORMAT, partition, writer);
+        transfers = new TransferRecords(partition, writer);
         reserved = new SystemRecord<>(SystemItems.COUNTERS_FORMAT, partition, writer);
     }
 
@@ -108,6 +111,10 @@ public final class ClusterRecords {
     /** Returns the archive's epoch as {@link #loadEpoch} has read it, or a write has left it. */
     public EpochRecord epoch() {
         return epoch.value();
+    }
+
+    public TransferRecords transfers() {
+        return transfers;
     }
 
     public JobList jobs() {
@@ -186,11 +193,22 @@ public final class ClusterRecords {
                                         if (!reserved.value().equals(reservedBefore)) {
                                             counters = reserved.value();
                                         }
-                                        loaded = true;
-                                        tables.become(read);
-                                        then.run();
+                                        loadTransfers(() -> {
+                                            loaded = true;
+                                            tables.become(read);
+                                            then.run();
+                                        });
                                     });
                         });
+    }
+
+    /** The archivist must never be told pins without those of running exports. */
+    private void loadTransfers(Runnable then) {
+        if (jobs().jobs().stream().anyMatch(job -> job.subject() instanceof Job.Transferring)) {
+            transfers.load(then);
+        } else {
+            then.run();
+        }
     }
 
     /** Reads the archive's epoch, which only a node with an archive needs. */

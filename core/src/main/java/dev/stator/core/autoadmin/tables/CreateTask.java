@@ -48,6 +48,13 @@ final class CreateTask extends TableTask {
         records().allocate(places.left(), commit -> counted(commit, placed));
     }
 
+    /** An import's job begins only after this answer, so it must not wait for the items. */
+    @Override
+    boolean takesEffectLater() {
+        Restore restore = wanted.settings().restore();
+        return restore == null || !restore.isImport();
+    }
+
     private Optional<ApiError> refusal() {
         Optional<TableRecord> existing = tables().find(wanted.accountId(), wanted.name());
         if (existing.isPresent()) {
@@ -67,8 +74,12 @@ final class CreateTask extends TableTask {
 
     private ApiError nameTaken(TableRecord existing) {
         Restore running = existing.table().settings().restore();
-        if (wanted.isRestoring()) {
-            return running == null
+        Restore asked = wanted.settings().restore();
+        if (asked != null && asked.isImport()) {
+            return new ApiError.ResourceInUse("Table already exists: " + wanted.name());
+        }
+        if (asked != null) {
+            return running == null || running.isImport()
                     ? new ApiError.TableAlreadyExists("Table already exists: " + wanted.name())
                     : new ApiError.TableInUse(
                             "Table: "

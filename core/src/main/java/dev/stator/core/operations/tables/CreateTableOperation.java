@@ -59,7 +59,12 @@ public final class CreateTableOperation {
         new CreateTableOperation(request, context).start();
     }
 
-    private void start() {
+    /** Checks a request, and returns the table that it asks for. */
+    public static TableDescriptor wanted(CreateTableRequest request, OperationContext context) {
+        return new CreateTableOperation(request, context).wanted();
+    }
+
+    private TableDescriptor wanted() {
         if (!request.otherMembers().isEmpty()) {
             throw Refusal.unsupported(request.otherMembers().getFirst());
         }
@@ -68,16 +73,19 @@ public final class CreateTableOperation {
         checkSchema();
         checkOptions();
         SequencedMap<String, String> tags = TagRules.newTags(request.tags().orElse(List.of()));
+        return new TableDescriptor(
+                new TableIdentity(
+                        context.accountId(), name, TableId.NONE, context.arrivedAtMillis()),
+                TableStatus.CREATING,
+                schema(),
+                settings(throughput, tags),
+                List.of());
+    }
+
+    private void start() {
+        TableDescriptor wanted = wanted();
         Optional<String> policy =
                 request.resourcePolicy().map(ResourcePolicies::checked).map(PolicyDocument::text);
-        TableDescriptor wanted =
-                new TableDescriptor(
-                        new TableIdentity(
-                                context.accountId(), name, TableId.NONE, context.arrivedAtMillis()),
-                        TableStatus.CREATING,
-                        schema(),
-                        settings(throughput, tags),
-                        List.of());
         ControlPlane.call(
                 context,
                 new AdminRequest.CreateTable(wanted, policy),

@@ -1,0 +1,84 @@
+package dev.stator.core.autoadmin.transfers;
+
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.model.table.TableStatus;
+import java.util.Optional;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.autoadmin.context.AdminContext;
+import java.util.function.Consumer;
+import dev.stator.model.error.ApiError;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.autoadmin.records.Counters;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.autoadmin.records.Commit;
+
+/** Begins an export (API reference, ExportTableToPointInTime). */
+final class ExportTask extends StartTask {
+    /**
+     * With their checkpoints, the jobs of so many exports fit the list of jobs beside all others.
+     */
+    static final int UNFINISHED_MAX = 16;
+
+    private final AdminRequest.StartTransfer request;
+    private final ExportTimes times;
+
+    ExportTask(
+            AdminContext context,
+            AdminRequest.StartTransfer request,
+            ExportTimes times,
+            Consumer<AdminResponse> reply) {
+        super(context, request, reply);
+        this.request = request;
+        this.times = times;
+    }
+
+    @Override
+    void decide() {
+        Optional<AdminResponse> repeated = repeated(context(), request);
+        if (repeated.isPresent()) {
+            endUnchanged(repeated.get());
+            return;
+        }
+        Counters counters = records().counters();
+        long atMillis =
+                ((TransferSpec.Export) request.spec()).atMillis().orElse(context().wallMillis());
+        Transfer export = recordOf(counters.nextTable(), request.table(), atMillis);
+        Optional<ApiError> refusal = refusal(export);
+        if (refusal.isPresent()) {
+            fail(refusal.get());
+            return;
+        }
+        records()
+                .allocate(
+                        counters.after(1, 0),
+                        commit -> {
+                            if (commit == Commit.DONE) {
+                                write(export);
+                            } else {
+                                notCommitted(commit);
+                            }
+                        });
+    }
+
+    private Optional<ApiError> refusal(Transfer export) {
+        TableRecord source = tables().find(export.table().id()).orElse(null);
+        if (source == null || source.status() == TableStatus.DELETING) {
+            return Optional.of(
+                    new ApiError.TableNotFound("Table not found: " + export.table().name()));
+        }
+        long unfinished =
+                records().transfers().unfinished().stream()
+                        .filter(other -> other.spec().kind() == TransferSpec.Kind.EXPORT)
+                        .count();
+        return times.refusal(export, source.table())
+                .or(() ->
+                        unfinished < UNFINISHED_MAX
+                                ? Optional.empty()
+                                : Optional.of(
+                                        new ApiError.LimitExceeded(
+                                                "Subscriber limit exceeded: Only "
+                                                        + UNFINISHED_MAX
+                                                        + " exports can be in progress at once")));
+    }
+}

@@ -1,0 +1,130 @@
+package dev.stator.core.autoadmin.transfers;
+
+import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import java.time.Instant;
+import dev.stator.model.error.ApiError;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.model.table.PointInTimeRecovery;
+
+/**
+ * Decides whether the moments of an export can be read. It may name one that the archive has not
+ * reached.
+ */
+final class ExportTimes {
+    private static final long INCREMENT_MILLIS_MAX = TimeUnit.HOURS.toMillis(24);
+
+    /** For so long after its creation, an archived table may lack a window although all is well. */
+    private static final long YOUNG_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    private static final String INVALID = "Export Time is invalid: ";
+    private static final String PERIOD =
+            "Difference between export period from time and export period to time is ";
+
+    private final AdminContext context;
+    private final ArchiveAdmin archive;
+
+    ExportTimes(AdminContext context, ArchiveAdmin archive) {
+        this.context = context;
+        this.archive = archive;
+    }
+
+    Optional<ApiError> refusal(Transfer export, TableDescriptor table) {
+        PointInTimeRecovery recovery = table.settings().recovery();
+        if (recovery == null) {
+            return Optional.of(
+                    new ApiError.PointInTimeRecoveryUnavailable(
+                            "Point in time recovery is not enabled for table '"
+                                    + table.name()
+                                    + "'"));
+        }
+        Optional<TransferSpec.Increment> increment =
+                ((TransferSpec.Export) export.spec()).increment();
+        long firstMillis =
+                increment.map(TransferSpec.Increment::fromMillis).orElse(export.atMillis());
+        return increment
+                .flatMap(given -> ofPeriod(given.fromMillis(), export.atMillis(), table))
+                .or(() -> ofSetting(firstMillis, export.atMillis(), recovery))
+                .or(() -> archive.window(table.id()).flatMap(window -> ofWindow(export, window)))
+                .<ApiError>map(ApiError.InvalidExportTime::new)
+                .or(() -> lackOfWindow(table));
+    }
+
+    private Optional<String> ofPeriod(long fromMillis, long toMillis, TableDescriptor table) {
+        long createdMillis = table.identity().createdAtMillis();
+        long millisMin = context.host().incrementMillisMin();
+        if (fromMillis < createdMillis) {
+            return Optional.of(
+                    "Incremental export period from time cannot be less than the table creation time : "
+                            + time(createdMillis));
+        }
+        if (toMillis > context.wallMillis()) {
+            return Optional.of(
+                    "Incremental export period to time cannot be greater than the current time : "
+                            + time(context.wallMillis()));
+        }
+        if (toMillis <= fromMillis || toMillis - fromMillis < millisMin) {
+            return Optional.of(
+                    PERIOD
+                            + "less than "
+                            + TimeUnit.MILLISECONDS.toMinutes(millisMin)
+                            + " minutes");
+        }
+        return toMillis - fromMillis > INCREMENT_MILLIS_MAX
+                ? Optional.of(PERIOD + "greater than 24 hours")
+                : Optional.empty();
+    }
+
+    private Optional<String> ofSetting(
+            long firstMillis, long lastMillis, PointInTimeRecovery recovery) {
+        long earliestMillis = recovery.earliestMillis(context.wallMillis());
+        return firstMillis < earliestMillis || lastMillis > context.wallMillis()
+                ? Optional.of(
+                        INVALID
+                                + "it must lie between "
+                                + time(earliestMillis)
+                                + " and "
+                                + time(context.wallMillis()))
+                : Optional.empty();
+    }
+
+    private static Optional<String> ofWindow(Transfer export, ArchiveStatus.Window window) {
+        return export.moments().stream()
+                .filter(micros ->
+                        micros < window.earliestMicros()
+                                || window.gaps().stream().anyMatch(gap -> gap.contains(micros)))
+                .findFirst()
+                .map(micros ->
+                        INVALID
+                                + "the archive does not have the table at "
+                                + time(TimeUnit.MICROSECONDS.toMillis(micros)));
+    }
+
+    /**
+     * Without a window, only a table that was archived from its creation on is sure to get the
+     * moment.
+     */
+    private Optional<ApiError> lackOfWindow(TableDescriptor table) {
+        boolean isYoung = context.wallMillis() - table.identity().createdAtMillis() < YOUNG_MILLIS;
+        if (archive.window(table.id()).isPresent() || (archive.archivesAll() && isYoung)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                archive.status().isEmpty()
+                        ? new ApiError.ServiceUnavailable(
+                                "The archive is not open yet, or its object store does not answer")
+                        : new ApiError.PointInTimeRecoveryUnavailable(
+                                "The archive has no base of table '"
+                                        + table.name()
+                                        + "' yet. 'stator admin archive' shows whether one is on its way"));
+    }
+
+    private static Instant time(long millis) {
+        return Instant.ofEpochMilli(millis);
+    }
+}

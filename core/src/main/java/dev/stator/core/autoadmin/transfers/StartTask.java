@@ -1,0 +1,93 @@
+package dev.stator.core.autoadmin.transfers;
+
+import java.util.concurrent.TimeUnit;
+import dev.stator.core.autoadmin.context.ClientTask;
+import java.util.Optional;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.autoadmin.context.AdminContext;
+import java.util.function.Consumer;
+import java.util.List;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.model.table.TableId;
+import dev.stator.core.autoadmin.records.Commit;
+
+/** Writes the record of a transfer, and answers with it. A subclass decides what the record is. */
+abstract class StartTask extends ClientTask {
+    /** How long a client token names its transfer. */
+    private static final long TOKEN_MILLIS = TimeUnit.HOURS.toMillis(8);
+
+    private final AdminRequest.StartTransfer request;
+
+    StartTask(
+            AdminContext context,
+            AdminRequest.StartTransfer request,
+            Consumer<AdminResponse> reply) {
+        super(context, reply);
+        this.request = request;
+    }
+
+    /** Goes on once the records are loaded. */
+    abstract void decide();
+
+    @Override
+    public final void start() {
+        records().transfers().load(this::decide);
+    }
+
+    /** Returns the answer to a request whose client token has begun a transfer already. */
+    static Optional<AdminResponse> repeated(
+            AdminContext context, AdminRequest.StartTransfer request) {
+        TableDescriptor table = request.table();
+        return context.records().transfers().all().descendingMap().values().stream()
+                .filter(known -> request.clientToken().equals(Optional.of(known.clientToken())))
+                .filter(known ->
+                        known.table().accountId().equals(table.accountId())
+                                && known.spec().kind() == request.spec().kind())
+                .filter(known ->
+                        !known.hasEnded()
+                                || context.wallMillis() - known.outcome().endedMillis()
+                                        < TOKEN_MILLIS)
+                .findFirst()
+                .map(known ->
+                        known.spec().equals(request.spec())
+                                        && known.table().name().equals(table.name())
+                                        && known.table().key().equals(table.key())
+                                ? answerOf(known)
+                                : new AdminResponse.Failed(
+                                        TransferErrors.conflict(known.spec().kind())));
+    }
+
+    private static AdminResponse answerOf(Transfer transfer) {
+        return new AdminResponse.Transfers(List.of(transfer), false);
+    }
+
+    final Transfer recordOf(long id, TableDescriptor table, long atMillis) {
+        return new Transfer(
+                id,
+                table,
+                request.region(),
+                request.clientToken().orElseGet(() -> new TableId(id).toUuid()),
+                request.spec(),
+                context().wallMillis(),
+                atMillis,
+                Transfer.Outcome.inProgress(Transfer.Counts.NONE));
+    }
+
+    final void write(Transfer transfer) {
+        if (beginWriting()) {
+            records()
+                    .transfers()
+                    .put(
+                            transfer,
+                            commit -> {
+                                if (commit == Commit.DONE) {
+                                    end(answerOf(transfer));
+                                } else {
+                                    notCommitted(commit);
+                                }
+                            });
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package dev.stator.core.operations.api;
+
+import java.util.Optional;
+import dev.stator.core.transfer.TransferSpec;
+import java.util.List;
+
+/** ListExports or ListImports. */
+public record ListTransfersRequest(
+        TransferSpec.Kind kind, Optional<String> tableArn, Optional<String> nextToken, int limit)
+        implements ApiRequest {
+    @Override
+    public List<String> tableNames() {
+        return List.of();
+    }
+
+    @Override
+    public String operationName() {
+        return kind == TransferSpec.Kind.EXPORT ? "ListExports" : "ListImports";
+    }
+}

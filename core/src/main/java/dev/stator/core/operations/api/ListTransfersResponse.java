@@ -1,0 +1,14 @@
+package dev.stator.core.operations.api;
+
+import java.util.Optional;
+import dev.stator.core.transfer.TransferSpec;
+import java.util.List;
+
+/** A page of exports or of imports, the newest first. */
+public record ListTransfersResponse(
+        TransferSpec.Kind kind, List<TransferResponse> transfers, Optional<String> nextToken)
+        implements ApiResponse {
+    public ListTransfersResponse {
+        transfers = List.copyOf(transfers);
+    }
+}

@@ -1,0 +1,224 @@
+package dev.stator.core.operations.backups;
+
+import dev.stator.core.operations.context.TableReference;
+import dev.stator.core.operations.tables.CreateTableOperation;
+import java.util.function.Consumer;
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.api.ListTransfersRequest;
+import dev.stator.core.wire.TransferCodec;
+import dev.stator.core.operations.tables.TableDescriptions;
+import dev.stator.core.wire.FeatureLevel;
+import java.util.Optional;
+import dev.stator.model.table.TableSchema;
+import dev.stator.core.operations.api.ExportTableToPointInTimeRequest;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.api.DescribeTransferRequest;
+import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.wire.TableContents;
+import dev.stator.core.operations.api.ListTransfersResponse;
+import dev.stator.core.operations.tables.RestoredTables;
+import java.util.LinkedHashMap;
+import java.util.List;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.model.Utf8;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.operations.context.Refusal;
+import java.util.HexFormat;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.operations.api.ImportTableRequest;
+import dev.stator.model.error.ApiException;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.transfer.TransferSpec.Kind;
+
+/**
+ * Begins, describes and lists exports and imports (API reference, ExportTableToPointInTime and
+ * ImportTable). Whether the bucket can be used turns out in the job, as in the service.
+ */
+public final class TransferOperations {
+    /** The parameters are kept for 90 days, in the memory of auto-admin. */
+    static final int SPEC_BYTES_MAX = 32 << 10;
+
+    /** Leaves room for the names of an export's files within the 1,024 bytes of a key. */
+    static final int EXPORT_PREFIX_BYTES_MAX = 900;
+
+    /**
+     * A token is the last identifier, as often as it takes to reach the length that the API
+     * demands.
+     */
+    private static final int TOKEN_COPIES = 7;
+
+    private static final int ID_DIGITS = 16;
+
+    private TransferOperations() {}
+
+    public static void export(ExportTableToPointInTimeRequest request, OperationContext context) {
+        String name = ControlPlane.tableName(context, request.tableArn());
+        check(request.spec());
+        if (Utf8.length(request.spec().path().folder()) > EXPORT_PREFIX_BYTES_MAX) {
+            throw Refusal.invalid(
+                    "S3Prefix must have at most "
+                            + EXPORT_PREFIX_BYTES_MAX
+                            + " bytes, so that the keys of the files fit");
+        }
+        ContinuousBackups.withTable(
+                name,
+                "Table not found: " + request.tableArn(),
+                context,
+                table -> {
+                    if (table.settings().recovery() == null) {
+                        context.fail(RestoredTables.notEnabled(name));
+                        return;
+                    }
+                    var _ = request.spec().filter().bindTo(table.key());
+                    TableDescriptor source =
+                            table.outline()
+                                    .withSchema(TableSchema.of(table.key()))
+                                    .withSettings(table.settings().withTags(new LinkedHashMap<>()));
+                    start(
+                            new AdminRequest.StartTransfer(
+                                    source,
+                                    context.region(),
+                                    request.clientToken(),
+                                    request.spec()),
+                            context);
+                });
+    }
+
+    public static void importTable(ImportTableRequest request, OperationContext context) {
+        check(request.spec());
+        TableDescriptor wanted = CreateTableOperation.wanted(request.table(), context);
+        start(
+                new AdminRequest.StartTransfer(
+                        wanted, context.region(), request.clientToken(), request.spec()),
+                context);
+    }
+
+    private static void check(TransferSpec spec) {
+        if (!spec.path().isPlain()) {
+            throw Refusal.invalid(
+                    "The prefix must not begin with a slash, and must have no two slashes in a row, no part '.' or '..', no backslash and no control character");
+        }
+        if (TransferCodec.sizeOf(spec) > SPEC_BYTES_MAX) {
+            throw Refusal.invalid(
+                    (spec.kind() == Kind.EXPORT ? "FilterSpecification" : "HeaderList")
+                            + " and the other parameters must have at most "
+                            + SPEC_BYTES_MAX
+                            + " bytes");
+        }
+    }
+
+    private static void start(AdminRequest.StartTransfer request, OperationContext context) {
+        ask(
+                request,
+                context,
+                found -> context.answer(described(found.transfers().getFirst(), context)));
+    }
+
+    public static void describe(DescribeTransferRequest request, OperationContext context) {
+        boolean isExport = request.kind() == Kind.EXPORT;
+        String arn = request.arn();
+        String part = partOf(request.kind());
+        int at = arn.lastIndexOf(part);
+        if (!arn.startsWith("arn:") || at < 0) {
+            throw ApiException.validation(isExport ? "Invalid Export ARN" : "Invalid Import ARN");
+        }
+        TableReference table = TableReference.parse(arn.substring(0, at));
+        table.checkAccount(context);
+        ApiError notFound =
+                isExport
+                        ? new ApiError.ExportNotFound("Export not found: " + arn)
+                        : new ApiError.ImportNotFound(
+                                "Import not found: Import with arn: " + arn + " doesn't exist");
+        ask(
+                new AdminRequest.ListTransfers(
+                        context.accountId(),
+                        request.kind(),
+                        Optional.of(table.name()),
+                        Optional.of(arn.substring(at + part.length())),
+                        Long.MAX_VALUE,
+                        1),
+                context,
+                found -> {
+                    if (found.transfers().isEmpty() || !table.isOfRegion(context)) {
+                        context.fail(notFound);
+                    } else {
+                        context.answer(described(found.transfers().getFirst(), context));
+                    }
+                });
+    }
+
+    public static void list(ListTransfersRequest request, OperationContext context) {
+        Optional<String> tableName =
+                request.tableArn().map(arn -> ControlPlane.tableName(context, arn));
+        long beforeId = request.nextToken().map(TransferOperations::idOf).orElse(Long.MAX_VALUE);
+        ask(
+                new AdminRequest.ListTransfers(
+                        context.accountId(),
+                        request.kind(),
+                        tableName,
+                        Optional.empty(),
+                        beforeId,
+                        request.limit()),
+                context,
+                found ->
+                        context.answer(
+                                new ListTransfersResponse(
+                                        request.kind(),
+                                        found.transfers().stream()
+                                                .map(each -> described(each, context))
+                                                .toList(),
+                                        found.more()
+                                                ? Optional.of(
+                                                        tokenOf(found.transfers().getLast().id()))
+                                                : Optional.empty())));
+    }
+
+    private static String tokenOf(long id) {
+        return HexFormat.of().toHexDigits(id).repeat(TOKEN_COPIES);
+    }
+
+    private static long idOf(String token) {
+        boolean isNumber =
+                token.length() >= ID_DIGITS && token.chars().allMatch(HexFormat::isHexDigit);
+        long id = isNumber ? HexFormat.fromHexDigitsToLong(token, 0, ID_DIGITS) : -1;
+        if (id < 0 || !token.equals(tokenOf(id))) {
+            throw ApiException.validation("Invalid NextToken");
+        }
+        return id;
+    }
+
+    private static String partOf(Kind kind) {
+        return kind == Kind.EXPORT ? "/export/" : "/import/";
+    }
+
+    private static TransferResponse described(Transfer transfer, OperationContext context) {
+        TableDescriptor table = transfer.table();
+        String tableArn = TableReference.arn(context.region(), table.accountId(), table.name());
+        return new TransferResponse(
+                transfer,
+                tableArn + partOf(transfer.spec().kind()) + transfer.name(),
+                TableDescriptions.at(context).describe(table, TableContents.NONE));
+    }
+
+    /** A cluster whose feature level has no transfers has none to list. */
+    private static void ask(
+            AdminRequest request,
+            OperationContext context,
+            Consumer<AdminResponse.Transfers> then) {
+        context.callAdmin(
+                request,
+                response -> {
+                    switch (response) {
+                        case AdminResponse.Transfers found -> then.accept(found);
+                        case AdminResponse.Failed(ApiError error)
+                                when request instanceof AdminRequest.ListTransfers
+                                        && error.equals(FeatureLevel.NO_TRANSFERS_YET) ->
+                                then.accept(new AdminResponse.Transfers(List.of(), false));
+                        case AdminResponse.Failed(ApiError error) -> context.fail(error);
+                        default -> ControlPlane.unexpected(context, response);
+                    }
+                });
+    }
+}

@@ -1,0 +1,96 @@
+package dev.stator.core.transfer;
+
+import java.util.Optional;
+import java.util.List;
+
+/** What a client has asked of an export or an import. The constants have the names of the API. */
+public sealed interface TransferSpec {
+    BucketPath path();
+
+    Format format();
+
+    default Kind kind() {
+        return this instanceof Export ? Kind.EXPORT : Kind.IMPORT;
+    }
+
+    /** The two directions. */
+    enum Kind {
+        EXPORT,
+        IMPORT
+    }
+
+    /** How items are written. No export has CSV. */
+    enum Format {
+        DYNAMODB_JSON,
+        ION,
+        CSV
+    }
+
+    /** How the objects of an import are compressed. */
+    enum Compression {
+        GZIP,
+        ZSTD,
+        NONE
+    }
+
+    /** Whether an export has a table's items or its changes. */
+    enum ExportType {
+        FULL_EXPORT,
+        INCREMENTAL_EXPORT
+    }
+
+    /** The images in the records of an incremental export. */
+    enum View {
+        NEW_IMAGE,
+        NEW_AND_OLD_IMAGES
+    }
+
+    /** How the bucket's server is asked to encrypt. */
+    enum SseAlgorithm {
+        AES256,
+        KMS
+    }
+
+    /** The encryption of an export's objects, as far as the request names it. */
+    record Sse(Optional<SseAlgorithm> algorithm, Optional<String> keyId) {
+        public static final Sse NONE = new Sse(Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * @param fromMillis the first millisecond whose changes are exported
+     */
+    record Increment(long fromMillis, View view) {}
+
+    /**
+     * @param namesType whether the request had an ExportType; only then its description has one
+     * @param atMillis the ExportTime, or the ExportToTime of an increment; empty for the present
+     */
+    record Export(
+            BucketPath path,
+            Format format,
+            boolean namesType,
+            Optional<Long> atMillis,
+            Optional<Increment> increment,
+            Sse sse,
+            ExportFilter filter)
+            implements TransferSpec {
+        public ExportType type() {
+            return increment.isPresent() ? ExportType.INCREMENTAL_EXPORT : ExportType.FULL_EXPORT;
+        }
+    }
+
+    /**
+     * @param headers the columns of CSV; empty if the first line of each object names them
+     */
+    record Import(
+            BucketPath path,
+            Format format,
+            Compression compression,
+            Optional<String> delimiter,
+            List<String> headers)
+            implements TransferSpec {
+        public Import {
+            headers = List.copyOf(headers);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package dev.stator.interchange;
+
+import java.util.Optional;
+import dev.stator.model.Item;
+
+/** One line of an export's data file. */
+public sealed interface ExportRecord {
+    /** An item of a full export. */
+    record Whole(Item item) implements ExportRecord {}
+
+    /**
+     * An item of an incremental export.
+     *
+     * @param newImage empty if the item was deleted
+     */
+    record Changed(
+            long timestampMicros, Item keys, Optional<Item> newImage, Optional<Item> oldImage)
+            implements ExportRecord {}
+}

@@ -1,0 +1,145 @@
+package dev.stator.interchange.csv;
+
+import dev.stator.interchange.RecordReader;
+import java.util.ArrayList;
+import dev.stator.model.AttributeValue;
+import java.util.Map;
+import java.io.InputStream;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.BadRecordException;
+import dev.stator.interchange.UnreadableFileException;
+import java.util.List;
+import dev.stator.interchange.Place;
+import java.util.Objects;
+import dev.stator.interchange.Shown;
+import dev.stator.interchange.text.TextFile;
+import java.io.IOException;
+import dev.stator.interchange.BrokenRecord;
+import dev.stator.interchange.Change;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a table of text as ImportTable reads them. Nothing is guessed: keys have the types of
+ * their definitions, all other cells are strings, and an empty cell is an attribute that the item
+ * lacks. Only a header with the types of {@code stator export} says otherwise.
+ */
+public final class ImportCsvReader implements RecordReader {
+    private final String file;
+    private final Layout layout;
+    private final CsvRows rows;
+    private List<Column> columns;
+
+    /**
+     * @param headers the names of the columns; empty if the first row has them
+     * @param keys the table's key attributes
+     * @param types of the key attributes of the table and of its indexes
+     */
+    public record Layout(
+            char delimiter, List<String> headers, List<String> keys, Map<String, CellType> types) {}
+
+    /**
+     * @param in in UTF-8; closed with this reader
+     */
+    public ImportCsvReader(InputStream in, String file, Layout layout) {
+        this.file = file;
+        this.layout = layout;
+        this.rows =
+                new CsvRows(
+                        in,
+                        file,
+                        new CsvRows.Shape(
+                                layout.delimiter(), CsvOptions.Rules.STRICT, 0, 0, false));
+        this.columns = layout.headers().stream().map(this::plain).toList();
+    }
+
+    private Column plain(String name) {
+        return new Column(
+                name, layout.types().getOrDefault(name, CellType.S), null, Heading.Style.PLAIN);
+    }
+
+    @Override
+    public @Nullable ItemRecord next() throws IOException {
+        CsvRow row = rows.next();
+        if (row != null && columns.isEmpty()) {
+            columns = columnsOf(row);
+            row = rows.next();
+        }
+        if (row == null) {
+            return null;
+        }
+        Place place = new Place(file, row.line(), 1);
+        return row.isBroken()
+                ? new BrokenRecord(place, row.flaw().text(), row.text())
+                : new Row(place, row, columns);
+    }
+
+    private List<Column> columnsOf(CsvRow header) throws UnreadableFileException {
+        if (header.isBroken() || !TextFile.isUtf8(header.text())) {
+            throw new UnreadableFileException(file, "the header is not a row of CSV in UTF-8");
+        }
+        List<Heading> headings = Heading.of(header, layout.keys());
+        List<Column> named = new ArrayList<>();
+        for (int i = 0; i < headings.size(); i++) {
+            Heading heading = headings.get(i);
+            named.add(
+                    heading.style() == Heading.Style.EXPORT
+                            ? new Column(heading.name(), heading.type(), null, heading.style())
+                            : plain(CsvRow.text(header.cells().get(i))));
+        }
+        return List.copyOf(named);
+    }
+
+    @Override
+    public void close() throws IOException {
+        rows.close();
+    }
+
+    private record Row(Place place, CsvRow row, List<Column> columns) implements ItemRecord {
+        @Override
+        public byte[] text() {
+            return row.text();
+        }
+
+        @Override
+        public Change change() throws BadRecordException {
+            if (row.cells().size() != columns.size()) {
+                throw new BadRecordException(
+                        place,
+                        "the row has %d cells, the header has %d"
+                                .formatted(row.cells().size(), columns.size()));
+            }
+            if (!TextFile.isUtf8(row.text())) {
+                throw new BadRecordException(place, "the row is not UTF-8");
+            }
+            AttributesBuilder item = new AttributesBuilder(columns.size());
+            for (int i = 0; i < columns.size(); i++) {
+                String cell = row.cells().get(i);
+                if (!cell.isEmpty() || !columns.get(i).lacks(row.quoted().get(i))) {
+                    put(columns.get(i), CsvRow.text(cell), item);
+                }
+            }
+            return new Change.Put(item.toItem());
+        }
+
+        private void put(Column column, String cell, AttributesBuilder item)
+                throws BadRecordException {
+            String name = column.name();
+            if (name.isEmpty()) {
+                throw new BadRecordException(place, "the header has no name for a cell");
+            }
+            try {
+                AttributeValue value =
+                        column.style() == Heading.Style.PLAIN
+                                ? Objects.requireNonNull(column.type()).read(cell)
+                                : column.read(cell);
+                if (!item.put(name, value)) {
+                    throw new BadRecordException(
+                            place, Shown.text(name) + ": has a value in two columns");
+                }
+            } catch (CellType.BadCellException e) {
+                throw new BadRecordException(place, Shown.text(name) + ": " + e.getMessage());
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.stator.server.buckets;
+
+import java.io.IOException;
+import dev.stator.core.transfer.TransferSpec;
+import java.util.Optional;
+import java.util.List;
+
+/**
+ * The objects of one bucket. Every call blocks. A {@link BucketException} ends the job; after any
+ * other {@link IOException} the call can be repeated.
+ *
+ * <p>Unlike the archive's store, a bucket has objects of other programs: they have any name and any
+ * size, and may be replaced.
+ */
+public interface Bucket {
+    /** The most objects that one call lists. */
+    int LIST_MAX = 1_000;
+
+    /**
+     * An object as a list shows it.
+     *
+     * @param version changes when the object is replaced
+     */
+    record Listed(String key, long sizeBytes, String version) {}
+
+    /**
+     * Lists the objects whose keys begin with the prefix, in an order that stays the same. Within a
+     * folder, it is that of their keys. Fewer than {@link #LIST_MAX} means that there are no more.
+     *
+     * @param after the last key of the previous page; empty for the first page
+     */
+    List<Listed> list(String prefix, String after) throws IOException;
+
+    /** Returns the object with this key, or nothing. */
+    Optional<Listed> find(String key) throws IOException;
+
+    /** Reads a range that lies within an object. It fails if the object has changed. */
+    byte[] read(Listed object, long offset, int length) throws IOException;
+
+    /** Creates or replaces an object, atomically and durably. */
+    void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException;
+}

@@ -1,0 +1,150 @@
+package dev.stator.server.buckets;
+
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.ArchiveSettings;
+import java.util.ArrayList;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.config.BucketStore;
+import dev.stator.server.config.ClientAccess;
+import java.util.Optional;
+import dev.stator.server.config.BucketSettings;
+import java.util.function.Function;
+import dev.stator.server.config.NodeConfig;
+import java.util.Map;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.config.ArchiveLocation;
+import dev.stator.server.config.Credential;
+import java.util.List;
+import java.nio.file.Path;
+import java.io.IOException;
+import dev.stator.server.config.EmbeddedConfig;
+import java.net.URI;
+import dev.stator.core.transfer.BucketPath;
+
+/** The buckets that the operator has given to accounts. No job gets a bucket in another way. */
+public final class Buckets {
+    /** The directory of the default buckets, within the data directory of {@code stator start}. */
+    private static final String DEFAULT_DIRECTORY = "buckets";
+
+    private final Map<String, List<String>> accounts;
+    private final Function<String, Bucket> store;
+
+    private Buckets(Map<String, List<String>> accounts, Function<String, Bucket> store) {
+        this.accounts = accounts;
+        this.store = store;
+    }
+
+    /** Returns the buckets of {@code stator start}. It touches no file. */
+    public static Optional<Buckets> of(EmbeddedConfig config) throws StartException {
+        BucketSettings settings = config.buckets();
+        List<Path> own = filesOf(config.archive(), config.access());
+        if (config.data() instanceof DataLocation.Directory(Path data)) {
+            Path usual = data.resolve(DEFAULT_DIRECTORY);
+            settings =
+                    settings.in(
+                            settings.store()
+                                    .or(() -> Optional.of(new BucketStore.Directory(usual))));
+            if (!(settings.store().orElseThrow() instanceof BucketStore.Directory(Path path)
+                    && real(path).equals(real(data).resolve(DEFAULT_DIRECTORY)))) {
+                own.add(data);
+            }
+        }
+        return of(settings, config.archive(), own);
+    }
+
+    /** Returns the buckets of {@code stator node}, if it has any. */
+    public static Optional<Buckets> of(NodeConfig config) throws StartException {
+        List<Path> own = filesOf(config.archive(), config.access());
+        config.nodes().forEach(node -> own.add(node.dataDir()));
+        return of(config.buckets(), config.archive(), own);
+    }
+
+    private static List<Path> filesOf(ArchiveSettings archive, ClientAccess access) {
+        List<Path> files = new ArrayList<>();
+        if (archive.location().orElse(null) instanceof ArchiveLocation.Directory(Path path)) {
+            files.add(path);
+        }
+        archive.keyFile().ifPresent(files::add);
+        access.credentialsFile().ifPresent(files::add);
+        return files;
+    }
+
+    /**
+     * @param own the files and directories that no bucket may hold or lie in
+     */
+    static Optional<Buckets> of(BucketSettings settings, ArchiveSettings archive, List<Path> own)
+            throws StartException {
+        Map<String, List<String>> accounts = settings.accounts();
+        switch (settings.store().orElse(null)) {
+            case null -> {
+                if (!accounts.isEmpty()) {
+                    throw wrong("the key buckets needs bucketStore (--bucket-store)");
+                }
+                return Optional.empty();
+            }
+            case BucketStore.Directory(Path path) -> {
+                for (Path other : own) {
+                    if (real(other).startsWith(real(path)) || real(path).startsWith(real(other))) {
+                        throw wrong(
+                                "the buckets in %s overlap with %s, which clients must not reach: give bucketStore (--bucket-store) a directory of its own"
+                                        .formatted(path, other));
+                    }
+                }
+                return Optional.of(new Buckets(accounts, name -> new FolderBucket(path, name)));
+            }
+            case BucketStore.Server(Optional<URI> endpoint) -> {
+                if (accounts.isEmpty()) {
+                    throw wrong(
+                            "an S3 server as bucketStore needs the key buckets, which says who may use which");
+                }
+                if (archive.location().orElse(null) instanceof ArchiveLocation.Bucket bucket
+                        && accounts.containsKey(bucket.name())) {
+                    throw wrong(
+                            "the bucket "
+                                    + bucket.name()
+                                    + " holds the archive, which clients must not reach: take it out of buckets");
+                }
+                return Optional.of(new Buckets(accounts, S3Buckets.at(endpoint)));
+            }
+        }
+    }
+
+    /** Resolves the symbolic links of a path as far as it exists. */
+    private static Path real(Path path) {
+        Path absolute = path.toAbsolutePath();
+        try {
+            return absolute.toRealPath();
+        } catch (IOException _) {
+            Path parent = absolute.getParent();
+            return parent == null
+                    ? absolute
+                    : real(parent).resolve(parent.relativize(absolute)).normalize();
+        }
+    }
+
+    private static StartException wrong(String reason) {
+        return new StartException(new StartFailure.WrongSetting(reason));
+    }
+
+    /**
+     * Returns a bucket that the account may use. A refusal does not tell whether the bucket exists.
+     */
+    public Bucket open(String accountId, BucketPath path) throws BucketException {
+        List<String> allowed =
+                accounts.isEmpty()
+                        ? List.of(Credential.DEFAULT_ACCOUNT_ID)
+                        : accounts.getOrDefault(path.bucket(), List.of());
+        if (!allowed.contains(accountId)) {
+            throw BucketException.denied(
+                    "Access Denied: the key 'buckets' of the server's configuration does not give the bucket '%s' to account %s"
+                            .formatted(path.bucket(), accountId));
+        }
+        if (!path.owner().map(allowed::contains).orElse(true)) {
+            throw BucketException.denied(
+                    "Access Denied: S3BucketOwner is not an account of the bucket '"
+                            + path.bucket()
+                            + "'");
+        }
+        return store.apply(path.bucket());
+    }
+}

@@ -1,0 +1,20 @@
+package dev.stator.server.runtime;
+
+import java.util.Optional;
+import dev.stator.server.buckets.Buckets;
+import dev.stator.core.jobs.LoadPort;
+
+/**
+ * What the worker of jobs uses besides the archive.
+ *
+ * @param loads leads to a request router of the process
+ * @param buckets empty in a process without the setting
+ */
+public record JobPorts(LoadPort loads, Optional<Buckets> buckets) {
+    /** Of a node that runs no jobs. */
+    public static final JobPorts NONE =
+            new JobPorts(
+                    (_, _, then) ->
+                            then.accept(new LoadPort.Deferred("The process has no request router")),
+                    Optional.empty());
+}

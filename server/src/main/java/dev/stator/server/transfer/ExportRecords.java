@@ -1,0 +1,130 @@
+package dev.stator.server.transfer;
+
+import dev.stator.model.Item;
+import dev.stator.model.key.KeyRange;
+import dev.stator.core.jobs.TableMoment;
+import java.util.Optional;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.model.ItemSize;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.interchange.ExportRecord;
+import dev.stator.core.transfer.ExportFilter;
+import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.core.jobs.JobProgress;
+import java.io.IOException;
+import dev.stator.core.jobs.JobOrder;
+import java.util.stream.Stream;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.storage.archive.jobs.CursorFeed;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of an export, in the order of their keys. An incremental export compares the table at
+ * its two moments, so it needs no old images in the log.
+ */
+final class ExportRecords {
+    /**
+     * What one key comes to.
+     *
+     * @param record empty if the item is unchanged or filtered out
+     * @param readBytes the size of the images that were read
+     * @param sizeBytes the size of the images in the record
+     */
+    record Next(PlacementKey key, Optional<ExportRecord> record, long readBytes, long sizeBytes) {}
+
+    private final Transfer export;
+    private final TransferSpec.Export spec;
+    private final ExportFilter.Bound filter;
+    private final ItemSource.Cursor present;
+    private final ItemSource.Cursor past;
+    private ItemSource.@Nullable Entry nextPresent;
+    private ItemSource.@Nullable Entry nextPast;
+
+    ExportRecords(ItemSource archive, JobOrder.Export task, JobProgress from) throws IOException {
+        export = task.transfer();
+        spec = (TransferSpec.Export) export.spec();
+        filter = spec.filter().bindTo(export.table().key());
+        Optional<KeyRange> rest =
+                filter.range().intersect(CursorFeed.rest(from)).filter(range -> !range.isEmpty());
+        present = open(archive, task, Optional.of(export.atMicros()), rest);
+        past = open(archive, task, export.fromMicros(), rest);
+        nextPresent = present.next();
+        nextPast = past.next();
+    }
+
+    private static ItemSource.Cursor open(
+            ItemSource archive,
+            JobOrder.Export task,
+            Optional<Long> micros,
+            Optional<KeyRange> range)
+            throws IOException {
+        return micros.isEmpty() || range.isEmpty()
+                ? () -> null
+                : archive.open(
+                        new TableMoment(task.epoch(), task.transfer().table().id(), micros.get()),
+                        range.get());
+    }
+
+    /** Returns what the next key comes to, or null behind the last one. */
+    @Nullable Next next() throws IOException {
+        ItemSource.Entry after = nextPresent;
+        ItemSource.Entry before = nextPast;
+        if (after != null && before != null) {
+            int order = after.key().compareTo(before.key());
+            after = order <= 0 ? after : null;
+            before = order >= 0 ? before : null;
+        }
+        ItemSource.Entry either = after == null ? before : after;
+        if (either == null) {
+            return null;
+        }
+        nextPresent = after == null ? nextPresent : present.next();
+        nextPast = before == null ? nextPast : past.next();
+        Optional<StoredItem> newImage = Optional.ofNullable(after).map(ItemSource.Entry::item);
+        Optional<StoredItem> oldImage = Optional.ofNullable(before).map(ItemSource.Entry::item);
+        Optional<ExportRecord> record =
+                spec.increment().isEmpty()
+                        ? newImage.map(StoredItem::item)
+                                .filter(filter::takes)
+                                .map(item -> new ExportRecord.Whole(filter.project(item)))
+                        : changeOf(either.item().item(), newImage, oldImage);
+        long readBytes =
+                newImage.map(StoredItem::sizeBytes).orElse(0)
+                        + (long) oldImage.map(StoredItem::sizeBytes).orElse(0);
+        return new Next(
+                either.key(), record, readBytes, record.map(ExportRecords::sizeOf).orElse(0L));
+    }
+
+    /**
+     * The reader does not tell when an item was deleted, so a delete has the period's last
+     * timestamp.
+     */
+    private Optional<ExportRecord> changeOf(
+            Item keyed, Optional<StoredItem> after, Optional<StoredItem> before) {
+        Optional<Long> writtenMicros = after.map(StoredItem::timestampMicros);
+        if (writtenMicros.equals(before.map(StoredItem::timestampMicros))
+                || Stream.concat(after.stream(), before.stream())
+                        .map(StoredItem::item)
+                        .noneMatch(filter::takes)) {
+            return Optional.empty();
+        }
+        boolean hasOld =
+                spec.increment().orElseThrow().view() == TransferSpec.View.NEW_AND_OLD_IMAGES;
+        return Optional.of(
+                new ExportRecord.Changed(
+                        writtenMicros.orElse(export.atMicros()),
+                        export.table().key().keyOf(keyed),
+                        after.map(image -> filter.project(image.item())),
+                        before.filter(_ -> hasOld).map(image -> filter.project(image.item()))));
+    }
+
+    private static long sizeOf(ExportRecord record) {
+        return switch (record) {
+            case ExportRecord.Whole(Item item) -> ItemSize.of(item);
+            case ExportRecord.Changed changed ->
+                    ItemSize.of(changed.newImage().orElse(changed.keys()))
+                            + (long) changed.oldImage().map(ItemSize::of).orElse(0);
+        };
+    }
+}

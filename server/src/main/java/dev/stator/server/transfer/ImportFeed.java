@@ -1,0 +1,294 @@
+package dev.stator.server.transfer;
+
+import dev.stator.core.jobs.FileProgress;
+import org.slf4j.LoggerFactory;
+import dev.stator.core.transfer.TransferFailure;
+import org.slf4j.Logger;
+import java.util.regex.Pattern;
+import dev.stator.model.Item;
+import java.util.Optional;
+import java.util.ArrayDeque;
+import dev.stator.interchange.ItemRecord;
+import dev.stator.model.error.ApiException;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.model.ItemSize;
+import dev.stator.core.operations.expressions.IndexKeyRules;
+import dev.stator.server.buckets.Bucket;
+import dev.stator.interchange.BadRecordException;
+import java.util.Deque;
+import java.util.List;
+import dev.stator.interchange.Shown;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.model.table.TableDescriptor;
+import java.io.IOException;
+import dev.stator.server.buckets.BucketException;
+import dev.stator.storage.archive.jobs.Loader;
+import org.jspecify.annotations.Nullable;
+import dev.stator.core.jobs.FileProgress.Position;
+import dev.stator.core.jobs.LoadPort.Row;
+import dev.stator.interchange.Change;
+
+/**
+ * Feeds a loader with the items of an import, object by object. A checkpoint is an object and a
+ * count of its records; a compressed object cannot be entered, so these are read again and skipped.
+ *
+ * <p>As in the service, a record that is no valid item is counted and left out, and one that cannot
+ * be parsed ends its object.
+ */
+final class ImportFeed implements Loader.Feed {
+    /** The quota of DynamoDB. */
+    static final int OBJECTS_MAX = 50_000;
+
+    /** An import stops reading at so many errors. */
+    static final int ERRORS_MAX = 100_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ImportFeed.class);
+    private static final int ERRORS_LOGGED_MAX = 100;
+    private static final int REASON_CHARS_MAX = 200;
+
+    /** What one call reads at most without finding a row. */
+    private static final int RECORDS_PER_CALL = 2_048;
+
+    private static final int BYTES_PER_CALL = 2 << 20;
+
+    /** The readers advise flags of {@code stator import}, which a request lacks. */
+    private static final Pattern ADVICE =
+            Pattern.compile("(; --|, see --|: if that is right, give --|; in windows-1252).*");
+
+    private final Transfer transfer;
+    private final Bucket bucket;
+    private final Deque<Bucket.Listed> listed = new ArrayDeque<>();
+    private boolean hasListedAll;
+    private Position position;
+    private @Nullable ObjectRecords open;
+    private long openBytes;
+
+    /** How many records of the open object were read, by this feed. */
+    private long records;
+
+    private long items;
+    private long sizeBytes;
+    private long files;
+    private long textBytes;
+    private long errors;
+    private String firstError;
+    private boolean hasEnded;
+
+    ImportFeed(Transfer transfer, Bucket bucket, JobProgress from) throws IOException {
+        this.transfer = transfer;
+        this.bucket = bucket;
+        items = from.items();
+        sizeBytes = from.sizeBytes();
+        files = from.files().files();
+        textBytes = from.files().textBytes();
+        errors = from.files().errors();
+        firstError = from.files().firstError();
+        position = from.files().position();
+        if (position.key().isEmpty()) {
+            position = new Position("", "", FileProgress.ALL_RECORDS, 0, 0, totalBytes());
+        } else if (position.records() != FileProgress.ALL_RECORDS) {
+            String version = position.version();
+            String key = position.key();
+            open(
+                    bucket.find(key)
+                            .filter(object -> object.version().equals(version))
+                            .orElseThrow(() -> BucketException.changed(key)));
+        }
+    }
+
+    private List<Bucket.Listed> page(String after) throws IOException {
+        return bucket.list(transfer.spec().path().prefix().orElse(""), after);
+    }
+
+    private long totalBytes() throws IOException {
+        long bytes = 0;
+        String after = "";
+        for (int count = 0; ; ) {
+            List<Bucket.Listed> page = page(after);
+            bytes += page.stream().mapToLong(Bucket.Listed::sizeBytes).sum();
+            count += page.size();
+            checkCount(count);
+            if (page.size() < Bucket.LIST_MAX) {
+                return bytes;
+            }
+            after = page.getLast().key();
+        }
+    }
+
+    private static void checkCount(long objects) throws BucketException {
+        if (objects > OBJECTS_MAX) {
+            throw new BucketException(
+                    TransferFailure.LIMIT_EXCEEDED,
+                    "The prefix has more than " + OBJECTS_MAX + " objects");
+        }
+    }
+
+    private void open(Bucket.Listed object) {
+        open = new ObjectRecords(transfer, bucket, object);
+        openBytes = object.sizeBytes();
+        records = 0;
+    }
+
+    /** Returns whether the feed is still reading what an earlier one has loaded. */
+    boolean isSkipping() {
+        return open != null && records < position.records();
+    }
+
+    @Override
+    public @Nullable Row next() throws IOException {
+        ObjectRecords object = open;
+        if (errors >= ERRORS_MAX) {
+            hasEnded = true;
+            return null;
+        }
+        if (object == null) {
+            openNext();
+            return null;
+        }
+        try {
+            return nextOf(object);
+        } catch (ObjectRecords.UnreadableException e) {
+            noteError(records + 1, String.valueOf(e.getMessage()), true);
+            endObject();
+            return null;
+        }
+    }
+
+    private void openNext() throws IOException {
+        if (listed.isEmpty() && !hasListedAll) {
+            listed.addAll(page(position.key()));
+            hasListedAll = listed.size() < Bucket.LIST_MAX;
+        }
+        Bucket.Listed object = listed.poll();
+        if (object == null) {
+            hasEnded = true;
+            return;
+        }
+        checkCount(files + 1);
+        position =
+                new Position(
+                        object.key(),
+                        object.version(),
+                        0,
+                        position.bytesBefore(),
+                        0,
+                        position.bytesTotal());
+        open(object);
+        if (object.sizeBytes() == 0) {
+            endObject();
+        }
+    }
+
+    private void endObject() {
+        close();
+        files++;
+        position =
+                new Position(
+                        position.key(),
+                        "",
+                        FileProgress.ALL_RECORDS,
+                        position.bytesBefore() + openBytes,
+                        0,
+                        position.bytesTotal());
+    }
+
+    private @Nullable Row nextOf(ObjectRecords object)
+            throws IOException, ObjectRecords.UnreadableException {
+        long bytes = 0;
+        for (int i = 0;
+                i < RECORDS_PER_CALL && bytes < BYTES_PER_CALL && errors < ERRORS_MAX;
+                i++) {
+            boolean isDone = isSkipping();
+            ItemRecord record = object.next();
+            if (record == null) {
+                endObject();
+                return null;
+            }
+            records++;
+            bytes += record.sizeBytes();
+            if (!isDone) {
+                position =
+                        new Position(
+                                position.key(),
+                                position.version(),
+                                records,
+                                position.bytesBefore(),
+                                object.bytesRead(),
+                                position.bytesTotal());
+                textBytes += record.text().length + 1;
+                Row row = rowOf(record);
+                if (row != null || open == null) {
+                    return row;
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Row rowOf(ItemRecord record) {
+        TableDescriptor table = transfer.table();
+        try {
+            Change change = record.change();
+            if (change instanceof Change.Delete) {
+                throw ApiException.validation("it deletes an item, and an import only adds them");
+            }
+            Item item = change.attributes();
+            change.check(table.key());
+            IndexKeyRules.checkItem(table, item);
+            Row row = new Row(table.key().placementKey(item), item);
+            items++;
+            sizeBytes += ItemSize.of(item);
+            return row;
+        } catch (BadRecordException e) {
+            noteError(records, String.valueOf(e.getMessage()), e.isMalformed());
+            if (e.isMalformed()) {
+                endObject();
+            }
+        } catch (ApiException e) {
+            noteError(records, e.error().message(), false);
+        }
+        return null;
+    }
+
+    private void noteError(long record, String reason, boolean endsObject) {
+        errors++;
+        if (errors > ERRORS_LOGGED_MAX) {
+            if (errors == ERRORS_MAX) {
+                firstError += ". The import has stopped reading at " + ERRORS_MAX + " errors";
+            }
+            return;
+        }
+        String plain = ADVICE.matcher(reason).replaceFirst("");
+        String error =
+                "item %d of '%s': %s%s"
+                        .formatted(
+                                record,
+                                Shown.text(position.key()),
+                                Shown.text(plain, REASON_CHARS_MAX),
+                                endsObject ? ". The rest of the object was not read" : "");
+        firstError = errors == 1 ? error : firstError;
+        LOG.warn("job {} has not imported {}", transfer.id(), error);
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return hasEnded;
+    }
+
+    @Override
+    public JobProgress progress() {
+        return new JobProgress(
+                Optional.empty(),
+                items,
+                sizeBytes,
+                new FileProgress(files, position, textBytes, errors, firstError));
+    }
+
+    @Override
+    public void close() {
+        if (open != null) {
+            open.close();
+            open = null;
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package dev.stator.server.transfer;
+
+import dev.stator.interchange.RecordReader;
+import java.io.FilterInputStream;
+import dev.stator.interchange.csv.CellType;
+import java.io.PushbackInputStream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.Map;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import dev.stator.interchange.ItemRecord;
+import java.util.zip.GZIPInputStream;
+import java.util.HashMap;
+import dev.stator.interchange.json.JsonLinesReader;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.interchange.csv.ImportCsvReader;
+import java.nio.ByteBuffer;
+import dev.stator.server.buckets.Bucket;
+import dev.stator.interchange.ion.IonTextReader;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.interchange.UnreadableFileException;
+import java.util.Objects;
+import dev.stator.model.table.TableDescriptor;
+import java.io.IOException;
+import dev.stator.interchange.json.PlainTypes;
+import org.jspecify.annotations.Nullable;
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+
+/**
+ * The records of one object of an import. It holds one range of the object and one record, however
+ * much the object expands to.
+ */
+final class ObjectRecords implements AutoCloseable {
+    /**
+     * The most text from one record's end to the next one's. An item of 400 KB takes up to seven
+     * times as much in DynamoDB JSON.
+     */
+    static final int RECORD_BYTES_MAX = 4 << 20;
+
+    private static final int RANGE_BYTES = 1 << 20;
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** The zstd window is 32 MiB at most. It lies beside the heap, and levels up to 20 fit it. */
+    private static final int WINDOW_LOG_MAX = 25;
+
+    private static final int BYTE_ORDER_MARK_BYTES = 3;
+
+    /** Nothing more of the object can be read, because of what it holds. */
+    static final class UnreadableException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        UnreadableException(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    private final TableDescriptor table;
+    private final TransferSpec.Import spec;
+    private final Ranges ranges;
+    private @Nullable InputStream text;
+    private @Nullable RecordReader reader;
+    private long sinceRecordBytes;
+
+    ObjectRecords(Transfer transfer, Bucket bucket, Bucket.Listed object) {
+        this.table = transfer.table();
+        this.spec = (TransferSpec.Import) transfer.spec();
+        this.ranges = new Ranges(bucket, object);
+    }
+
+    /** Returns how much of the object was read, in its stored form. */
+    long bytesRead() {
+        return ranges.offset - ranges.range.remaining();
+    }
+
+    /**
+     * Returns the next record, or null at the end.
+     *
+     * @throws IOException if the bucket has failed
+     */
+    @Nullable ItemRecord next() throws IOException, UnreadableException {
+        try {
+            if (reader == null) {
+                reader = open();
+            }
+            ItemRecord record = reader.next();
+            sinceRecordBytes = 0;
+            // The gzip stream takes a failure behind one of its members for the end.
+            ranges.throwIfFailed();
+            return record;
+        } catch (IOException e) {
+            ranges.throwIfFailed();
+            throw new UnreadableException(reasonOf(e));
+        }
+    }
+
+    private String reasonOf(IOException failure) {
+        return failure instanceof UnreadableFileException
+                ? String.valueOf(failure.getMessage()).substring(": ".length())
+                : "it is not whole and sound "
+                        + spec.compression()
+                        + " ("
+                        + Objects.requireNonNullElse(failure.getMessage(), "cut short")
+                        + ")";
+    }
+
+    private RecordReader open() throws IOException {
+        InputStream plain =
+                switch (spec.compression()) {
+                    case NONE -> ranges;
+                    case GZIP -> new GZIPInputStream(ranges, BUFFER_BYTES);
+                    case ZSTD -> new ZstdInputStreamNoFinalizer(ranges).setLongMax(WINDOW_LOG_MAX);
+                };
+        text = plain;
+        PushbackInputStream in = new PushbackInputStream(new Bounded(plain), BYTE_ORDER_MARK_BYTES);
+        byte[] start = in.readNBytes(BYTE_ORDER_MARK_BYTES);
+        if (start.length > 1 && start[0] == 0x1F && start[1] == (byte) 0x8B) {
+            throw new UnreadableFileException(
+                    "",
+                    "it is compressed by gzip, and InputCompressionType is " + spec.compression());
+        }
+        if (!new String(start, UTF_8).equals("\uFEFF")) {
+            in.unread(start);
+        }
+        return switch (spec.format()) {
+            case DYNAMODB_JSON -> new JsonLinesReader(in, "", PlainTypes.NONE);
+            case ION -> new IonTextReader(in, "");
+            case CSV -> new ImportCsvReader(in, "", csvLayout());
+        };
+    }
+
+    private ImportCsvReader.Layout csvLayout() {
+        Map<String, CellType> types = new HashMap<>();
+        table.schema()
+                .attributeDefinitions()
+                .forEach((name, type) -> types.put(name, CellType.valueOf(type.name())));
+        return new ImportCsvReader.Layout(
+                spec.delimiter().orElse(",").charAt(0), spec.headers(), table.key().names(), types);
+    }
+
+    /** Frees the memory that a decompressor has beside the heap. */
+    @Override
+    public void close() {
+        try {
+            if (text != null) {
+                text.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("no file or connection is open", e);
+        }
+    }
+
+    /** Ends a text whose next record does not come. */
+    private final class Bounded extends FilterInputStream {
+        Bounded(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            if (sinceRecordBytes > RECORD_BYTES_MAX) {
+                throw new UnreadableFileException(
+                        "",
+                        "more than "
+                                + (RECORD_BYTES_MAX >> 20)
+                                + " MiB of text without the end of an item");
+            }
+            int read = super.read(target, offset, Math.min(length, BUFFER_BYTES));
+            sinceRecordBytes += Math.max(0, read);
+            return read;
+        }
+    }
+
+    /**
+     * The stored bytes, read by ranges, so that no connection stays open while the loader waits.
+     */
+    private static final class Ranges extends InputStream {
+        private final Bucket bucket;
+        private final Bucket.Listed object;
+        private ByteBuffer range = ByteBuffer.allocate(0);
+        private long offset;
+        private @Nullable IOException failure;
+
+        Ranges(Bucket bucket, Bucket.Listed object) {
+            this.bucket = bucket;
+            this.object = object;
+        }
+
+        void throwIfFailed() throws IOException {
+            if (failure != null) {
+                throw failure;
+            }
+        }
+
+        private boolean fill() throws IOException {
+            if (!range.hasRemaining() && offset < object.sizeBytes()) {
+                try {
+                    range =
+                            ByteBuffer.wrap(
+                                    bucket.read(
+                                            object,
+                                            offset,
+                                            (int)
+                                                    Math.min(
+                                                            RANGE_BYTES,
+                                                            object.sizeBytes() - offset)));
+                } catch (IOException e) {
+                    failure = e;
+                    throw e;
+                }
+                offset += range.remaining();
+            }
+            return range.hasRemaining();
+        }
+
+        @Override
+        public int read() throws IOException {
+            return fill() ? range.get() & 0xFF : -1;
+        }
+
+        @Override
+        public int read(byte[] target, int at, int length) throws IOException {
+            if (!fill()) {
+                return -1;
+            }
+            int count = Math.min(length, range.remaining());
+            range.get(target, at, count);
+            return count;
+        }
+
+        @Override
+        public int available() {
+            return (int)
+                    Math.min(Integer.MAX_VALUE, object.sizeBytes() - offset + range.remaining());
+        }
+    }
+}

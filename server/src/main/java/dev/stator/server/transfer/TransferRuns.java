@@ -1,0 +1,45 @@
+package dev.stator.server.transfer;
+
+import dev.stator.server.buckets.Bucket;
+import dev.stator.storage.archive.jobs.JobRun;
+import java.io.IOException;
+import dev.stator.server.buckets.Buckets;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.storage.archive.jobs.ItemSource;
+import java.util.Optional;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.jobs.JobProgress;
+
+/** Begins the runs of exports and imports. */
+public final class TransferRuns implements JobRun.Opener {
+    private final Optional<Buckets> buckets;
+    private final ItemSource archive;
+
+    public TransferRuns(Optional<Buckets> buckets, ItemSource archive) {
+        this.buckets = buckets;
+        this.archive = archive;
+    }
+
+    @Override
+    public JobRun open(JobOrder.Task task, JobProgress from, JobRun.Surroundings surroundings)
+            throws IOException {
+        return switch (task) {
+            case JobOrder.Export export -> {
+                ExportFiles files = new ExportFiles(export.transfer(), bucketOf(export.transfer()));
+                files.begin();
+                yield new ExportRun(new ExportRecords(archive, export, from), files, from);
+            }
+            case JobOrder.Import(Transfer transfer) ->
+                    new ImportRun(
+                            surroundings,
+                            transfer.table().id(),
+                            new ImportFeed(transfer, bucketOf(transfer), from));
+            default -> throw new IllegalArgumentException("not a transfer: " + task);
+        };
+    }
+
+    private Bucket bucketOf(Transfer transfer) throws IOException {
+        return buckets.orElseThrow(() -> new IOException("this node has no buckets"))
+                .open(transfer.table().accountId(), transfer.spec().path());
+    }
+}

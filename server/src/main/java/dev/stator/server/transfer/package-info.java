@@ -1,0 +1,5 @@
+/** Moves the data of exports and imports, on the thread of the worker of jobs. */
+@NullMarked
+package dev.stator.server.transfer;
+
+import org.jspecify.annotations.NullMarked;
