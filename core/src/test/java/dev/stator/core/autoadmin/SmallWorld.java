@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
@@ -97,6 +98,7 @@ public final class SmallWorld {
         public NodeUsage usage = NodeUsage.NONE;
 
         public Optional<ArchivePort> archive = Optional.empty();
+        public ThrottlingSetting throttling = ThrottlingSetting.DEFAULT;
         public JobWorker worker = JobWorker.NONE;
         public boolean hasBuckets;
 
@@ -145,6 +147,11 @@ public final class SmallWorld {
                         @Override
                         public int shardsOfEachTable() {
                             return shards;
+                        }
+
+                        @Override
+                        public void throttlingKnown(ThrottlingSetting setting) {
+                            throttling = setting;
                         }
 
                         @Override

@@ -44,10 +44,19 @@ public final class KnownThrottling implements Supplier<Throttling> {
             Throttling before = present;
             present = Throttling.of(configured, setting);
             if (present.mode() != before.mode()) {
-                LOG.info(
-                        "throttling is now '{}', by 'stator admin throttling'",
-                        present.mode().word());
+                tell(present.mode());
             }
+        }
+    }
+
+    private void tell(ThrottlingMode mode) {
+        if (configured == ThrottlingMode.OFF || mode == configured) {
+            LOG.info("throttling is now '{}'", mode.word());
+        } else {
+            LOG.warn(
+                    "throttling is '{}', not '{}' as configured: the cluster's stored mode wins until 'stator admin throttling --reset'",
+                    mode.word(),
+                    configured.word());
         }
     }
 }
