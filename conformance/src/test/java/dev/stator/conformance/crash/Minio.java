@@ -2,6 +2,8 @@ package dev.stator.conformance.crash;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.server.buckets.Bucket;
+import dev.stator.server.buckets.S3Buckets;
 import dev.stator.conformance.clients.Installed;
 import dev.stator.server.archive.S3ObjectStore;
 import dev.stator.server.config.ArchiveLocation;
@@ -109,6 +111,14 @@ final class Minio implements AutoCloseable {
         AwsCredentialsProvider credentials =
                 StaticCredentialsProvider.create(AwsBasicCredentials.create(USER, password));
         return S3ObjectStore.of(new ArchiveLocation.Bucket(bucket, prefix), endpoint, credentials);
+    }
+
+    Bucket bucket(String name, boolean signsRightly) {
+        String password = signsRightly ? PASSWORD : "wrong";
+        return S3Buckets.of(
+                name,
+                endpoint,
+                StaticCredentialsProvider.create(AwsBasicCredentials.create(USER, password)));
     }
 
     /** Kills the server. It can be started again. */

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.server.buckets.Bucket;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
@@ -63,6 +65,26 @@ class ObjectStoresTest {
             case DIRECTORY -> new DirectoryObjectStore(directory.resolve(name));
             case MINIO -> minio().store(Minio.BUCKET, name + "/");
         };
+    }
+
+    @Test
+    void aBucketOfExportsHasAnyKeyAndTellsItsRefusals() throws IOException {
+        Bucket bucket = minio().bucket(Minio.BUCKET, true);
+        String key = "a b+c%2F?#水/x";
+        bucket.write(key, TEXT, TransferSpec.Sse.NONE);
+        Bucket.Listed listed = bucket.find(key).orElseThrow();
+
+        assertThat(bucket.list("a b+", "")).containsExactly(listed);
+        assertThat(bucket.list("a b+", key)).isEmpty();
+        assertThat(bucket.read(listed, 7, 3)).asString(UTF_8).isEqualTo("789");
+        bucket.write(key, new byte[TEXT.length], TransferSpec.Sse.NONE);
+        assertThatThrownBy(() -> bucket.read(listed, 7, 3)).hasMessageContaining("was replaced");
+        assertThatThrownBy(() -> bucket.write("../other/x", TEXT, TransferSpec.Sse.NONE))
+                .hasMessageStartingWith("S3AccessDenied");
+        assertThatThrownBy(() -> minio().bucket("none", true).list("", ""))
+                .hasMessageStartingWith("S3NoSuchBucket");
+        assertThatThrownBy(() -> minio().bucket(Minio.BUCKET, false).list("", ""))
+                .hasMessageStartingWith("S3AccessDenied");
     }
 
     @ParameterizedTest

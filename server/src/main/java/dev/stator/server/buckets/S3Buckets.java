@@ -1,5 +1,6 @@
 package dev.stator.server.buckets;
 
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import java.util.ArrayList;
 import dev.stator.interchange.files.ExportLayout;
 import dev.stator.core.transfer.TransferFailure;
@@ -34,7 +35,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import java.net.HttpURLConnection;
 
 /** The buckets of an S3 server. The first request builds the client, which takes about a second. */
-final class S3Buckets {
+public final class S3Buckets {
     /** The statuses below 500 that may pass, and the one above that does not. */
     private static final Set<Integer> PASSING = Set.of(408, 409, 429);
 
@@ -50,7 +51,7 @@ final class S3Buckets {
     private final Supplier<S3Client> connect;
     private @Nullable S3Client client;
 
-    S3Buckets(Supplier<S3Client> connect) {
+    private S3Buckets(Supplier<S3Client> connect) {
         this.connect = connect;
     }
 
@@ -59,7 +60,16 @@ final class S3Buckets {
         return new S3Buckets(() -> S3Clients.ofEnvironment(endpoint).build())::bucket;
     }
 
-    Bucket bucket(String name) {
+    /** Returns a bucket that signs with these credentials, not with those of the environment. */
+    public static Bucket of(String name, URI endpoint, AwsCredentialsProvider credentials) {
+        return new S3Buckets(() ->
+                S3Clients.ofEnvironment(Optional.of(endpoint))
+                        .credentialsProvider(credentials)
+                        .build())
+                .bucket(name);
+    }
+
+    private Bucket bucket(String name) {
         return new Named(name);
     }
 

@@ -7,22 +7,17 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
-import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.tables.IndexWorkTest;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
-import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.ArchiveAssignment;
-import dev.stator.core.wire.ArchiveOrders;
-import dev.stator.core.wire.ArchiveReport;
-import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.Job;
@@ -38,8 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,93 +49,16 @@ class RestoreJobTest {
             new JobProgress(Optional.of(PlacementKey.of(new AttributeValue.S("z"))), 9, 90);
 
     private final SmallWorld world = new SmallWorld(1);
-    private final Map<NodeId, Node> nodes = new TreeMap<>();
+    private final Map<NodeId, ScriptedNode> nodes = new TreeMap<>();
     private List<Window> windows = List.of();
     private long enabledMillis;
     private boolean isStoreAway;
 
-    /** The archivist and the worker of one node. */
-    private final class Node implements ArchivePort, JobWorker {
-        @Nullable ArchiveAssignment assignment;
-        List<JobOrder> orders = List.of();
-        List<JobWorker.Report> reports = List.of();
-
-        void report(JobWorker.State state, JobProgress progress, String reason) {
-            reports =
-                    List.of(new JobWorker.Report(orders.getFirst().id(), state, progress, reason));
-        }
-
-        @Override
-        public ArchiveReport report() {
-            return ArchiveReport.NONE;
-        }
-
-        @Override
-        public boolean archivesAll() {
-            return true;
-        }
-
-        @Override
-        public String location() {
-            return "scripted";
-        }
-
-        @Override
-        public void obey(ArchiveOrders given) {}
-
-        @Override
-        public long newToken() {
-            return world.nowMillis + 1;
-        }
-
-        @Override
-        public void assign(ArchiveAssignment given) {
-            assignment = given;
-        }
-
-        @Override
-        public void assign(List<JobOrder> given) {
-            orders = given;
-            reports = given.isEmpty() ? List.of() : reports;
-        }
-
-        @Override
-        public void dismiss() {
-            assignment = null;
-        }
-
-        @Override
-        public Optional<ArchiveStatus> status() {
-            return Optional.ofNullable(assignment)
-                    .filter(_ -> !isStoreAway)
-                    .map(given ->
-                            new ArchiveStatus(
-                                    given.claim().epoch(),
-                                    given.claim().token(),
-                                    ArchiveStatus.State.OPEN,
-                                    "",
-                                    ArchiveStatus.Manifest.NONE,
-                                    windows,
-                                    List.of(),
-                                    List.of(),
-                                    ArchiveStatus.Check.NONE));
-        }
-
-        @Override
-        public List<JobWorker.Report> reports() {
-            return reports;
-        }
-
-        @Override
-        public Supplier<Optional<JobWorker.Found>> find(TableMoment moment, PlacementKey key) {
-            return Optional::empty;
-        }
-    }
-
     @BeforeEach
     void createSource() {
         world.hosts.forEach((id, host) -> {
-            Node node = new Node();
+            ScriptedNode node =
+                    new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreAway));
             nodes.put(id, node);
             host.archive = Optional.of(node);
             host.worker = node;
@@ -174,7 +90,7 @@ class RestoreJobTest {
         return world.store.table(ACCOUNT, name).orElseThrow();
     }
 
-    private Node node(NodeId id) {
+    private ScriptedNode node(NodeId id) {
         return Objects.requireNonNull(nodes.get(id));
     }
 

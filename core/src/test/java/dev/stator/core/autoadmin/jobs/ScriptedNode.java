@@ -1,0 +1,108 @@
+package dev.stator.core.autoadmin.jobs;
+
+import java.util.ArrayList;
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveOrders;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.model.key.PlacementKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The archivist and the worker of one node. */
+public final class ScriptedNode implements ArchivePort, JobWorker {
+    private final SmallWorld world;
+    private final Supplier<Optional<List<Window>>> windows;
+    public @Nullable ArchiveAssignment assignment;
+    public final List<ArchiveAssignment> assignments = new ArrayList<>();
+    public List<JobOrder> orders = List.of();
+    List<JobWorker.Report> reports = List.of();
+
+    /**
+     * @param windows empty while the archive's store is away
+     */
+    public ScriptedNode(SmallWorld world, Supplier<Optional<List<Window>>> windows) {
+        this.world = world;
+        this.windows = windows;
+    }
+
+    public void report(JobWorker.State state, JobProgress progress, String reason) {
+        reports = List.of(new JobWorker.Report(orders.getFirst().id(), state, progress, reason));
+    }
+
+    @Override
+    public ArchiveReport report() {
+        return ArchiveReport.NONE;
+    }
+
+    @Override
+    public boolean archivesAll() {
+        return true;
+    }
+
+    @Override
+    public String location() {
+        return "scripted";
+    }
+
+    @Override
+    public void obey(ArchiveOrders given) {}
+
+    @Override
+    public long newToken() {
+        return world.nowMillis + 1;
+    }
+
+    @Override
+    public void assign(ArchiveAssignment given) {
+        assignment = given;
+        assignments.add(given);
+    }
+
+    @Override
+    public void assign(List<JobOrder> given) {
+        orders = given;
+        reports = given.isEmpty() ? List.of() : reports;
+    }
+
+    @Override
+    public void dismiss() {
+        assignment = null;
+    }
+
+    @Override
+    public Optional<ArchiveStatus> status() {
+        return Optional.ofNullable(assignment)
+                .filter(_ -> windows.get().isPresent())
+                .map(given ->
+                        new ArchiveStatus(
+                                given.claim().epoch(),
+                                given.claim().token(),
+                                ArchiveStatus.State.OPEN,
+                                "",
+                                ArchiveStatus.Manifest.NONE,
+                                windows.get().orElseThrow(),
+                                List.of(),
+                                List.of(),
+                                ArchiveStatus.Check.NONE));
+    }
+
+    @Override
+    public List<JobWorker.Report> reports() {
+        return reports;
+    }
+
+    @Override
+    public Supplier<Optional<JobWorker.Found>> find(TableMoment moment, PlacementKey key) {
+        return Optional::empty;
+    }
+}

@@ -1,0 +1,259 @@
+package dev.stator.core.autoadmin.transfers;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.JobOrder;
+import java.util.List;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.core.transfer.ExportFilter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeEach;
+import dev.stator.core.wire.ArchiveStatus;
+import java.util.TreeMap;
+import dev.stator.model.error.ApiError;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.model.table.Restore;
+import dev.stator.core.transfer.TransferFailure;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import java.util.Optional;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.ArchiveAssignment;
+import java.util.Map;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.jobs.FileProgress;
+import java.util.Objects;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.jobs.ScriptedNode;
+import dev.stator.replication.NodeId;
+
+/**
+ * Tests how auto-admin admits exports and imports and drives their jobs, with a scripted worker.
+ */
+class TransferAdminTest {
+    private static final String SOURCE = "orders";
+    private static final String TARGET = "imported";
+    private static final BucketPath PATH =
+            new BucketPath("own", Optional.empty(), Optional.empty());
+    private static final JobProgress HALF =
+            new JobProgress(
+                    Optional.empty(),
+                    5,
+                    50,
+                    new FileProgress(
+                            1, new FileProgress.Position("key", "v1", 3, 10, 5, 40), 70, 0, ""));
+    private static final JobProgress ALL = new JobProgress(Optional.empty(), 9, 90);
+
+    private final SmallWorld world = new SmallWorld(1);
+    private final Map<NodeId, ScriptedNode> nodes = new TreeMap<>();
+    private List<ArchiveStatus.Window> windows = List.of();
+
+    @BeforeEach
+    void createSource() {
+        world.hosts.forEach((id, host) -> {
+            ScriptedNode node = new ScriptedNode(world, () -> Optional.of(windows));
+            nodes.put(id, node);
+            host.archive = Optional.of(node);
+            host.worker = node;
+            host.hasBuckets = true;
+        });
+        world.lead(NODE_A);
+        world.run(500);
+        world.ask(new AdminRequest.CreateTable(wanted(SOURCE)));
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        settle();
+    }
+
+    private void settle() {
+        windows =
+                List.of(
+                        new ArchiveStatus.Window(
+                                source().id(), 0, (world.wallMillis() + 1) * 1_000, List.of()));
+        world.run(500);
+    }
+
+    private TableDescriptor source() {
+        return world.store.table(ACCOUNT, SOURCE).orElseThrow().table().outline();
+    }
+
+    private ScriptedNode node(NodeId id) {
+        return Objects.requireNonNull(nodes.get(id));
+    }
+
+    private List<ArchiveAssignment.Pin> pins(NodeId id) {
+        return Objects.requireNonNull(node(id).assignment).pins();
+    }
+
+    private AdminResponse export(Optional<Long> atMillis) {
+        TransferSpec spec =
+                new TransferSpec.Export(
+                        PATH,
+                        TransferSpec.Format.ION,
+                        false,
+                        atMillis,
+                        Optional.empty(),
+                        TransferSpec.Sse.NONE,
+                        ExportFilter.NONE);
+        return world.ask(new AdminRequest.StartTransfer(source(), "local", Optional.empty(), spec));
+    }
+
+    private Transfer beginImport() {
+        TransferSpec spec =
+                new TransferSpec.Import(
+                        PATH,
+                        TransferSpec.Format.CSV,
+                        TransferSpec.Compression.NONE,
+                        Optional.empty(),
+                        List.of());
+        Transfer begun =
+                only(
+                        world.ask(
+                                new AdminRequest.StartTransfer(
+                                        wanted(TARGET), "local", Optional.empty(), spec)));
+        world.run(1_000);
+        return begun;
+    }
+
+    private static Transfer only(AdminResponse response) {
+        return ((AdminResponse.Transfers) response).transfers().getFirst();
+    }
+
+    private static ApiError errorOf(AdminResponse response) {
+        return ((AdminResponse.Failed) response).error();
+    }
+
+    private AdminResponse find(Transfer transfer) {
+        return world.ask(
+                new AdminRequest.ListTransfers(
+                        ACCOUNT,
+                        transfer.spec().kind(),
+                        Optional.empty(),
+                        Optional.of(transfer.name()),
+                        Long.MAX_VALUE,
+                        1));
+    }
+
+    private Transfer.Outcome outcomeOf(Transfer transfer) {
+        return only(find(transfer)).outcome();
+    }
+
+    private void failOver() {
+        world.crash(NODE_A);
+        world.lead(NODE_B);
+        world.run(2_000);
+    }
+
+    @Test
+    void anExportWaitsForItsMomentAndPinsItUnderEveryLeader() {
+        Transfer export = only(export(Optional.empty()));
+        world.run(1_000);
+        assertThat(node(NODE_A).orders).isEmpty();
+        ArchiveAssignment.Pin pin = new ArchiveAssignment.Pin(source().id(), export.atMicros());
+        assertThat(pins(NODE_A)).containsExactly(pin);
+
+        settle();
+        node(NODE_A).report(JobWorker.State.RUNNING, HALF, "");
+        world.run(3_000);
+        failOver();
+        assertThat(node(NODE_B).orders).extracting(JobOrder::from).containsExactly(HALF);
+        assertThat(node(NODE_B).assignments)
+                .isNotEmpty()
+                .allMatch(given -> given.pins().contains(pin));
+
+        node(NODE_B).report(JobWorker.State.DONE, ALL, "");
+        world.run(1_000);
+        assertThat(outcomeOf(export).status()).isEqualTo(Transfer.Status.COMPLETED);
+        assertThat(outcomeOf(export).counts().items()).isEqualTo(ALL.items());
+        assertThat(pins(NODE_B)).isEmpty();
+    }
+
+    @Test
+    void exportsAreBoundedAndCanBeCancelled() {
+        Transfer first = only(export(Optional.empty()));
+        for (int i = 1; i < ExportTask.UNFINISHED_MAX; i++) {
+            export(Optional.empty());
+        }
+        assertThat(errorOf(export(Optional.empty()))).isInstanceOf(ApiError.LimitExceeded.class);
+
+        world.ask(new AdminRequest.CancelJob(first.id()));
+        world.run(500);
+        assertThat(outcomeOf(first).failure())
+                .map(TransferFailure::code)
+                .contains(TransferFailure.CANCELLED);
+        assertThat(export(Optional.empty())).isInstanceOf(AdminResponse.Transfers.class);
+    }
+
+    @Test
+    void aMomentOutsideTheWindowIsRefused() {
+        long nowMillis = world.wallMillis();
+        ArchiveStatus.Gap gap = new ArchiveStatus.Gap((nowMillis - 100) * 1_000, nowMillis * 1_000);
+        windows =
+                List.of(
+                        new ArchiveStatus.Window(
+                                source().id(), 0, nowMillis * 1_000, List.of(gap)));
+        world.run(500);
+
+        for (long atMillis : List.of(SmallWorld.WALL_MILLIS, nowMillis - 50, nowMillis + 60_000)) {
+            assertThat(errorOf(export(Optional.of(atMillis))))
+                    .isInstanceOf(ApiError.InvalidExportTime.class);
+        }
+    }
+
+    @Test
+    void anImportGoesOnUnderTheNextLeaderAndEndsAfterItsTableHasOpened() {
+        Transfer load = beginImport();
+        node(NODE_A).report(JobWorker.State.RUNNING, HALF, "");
+        world.run(3_000);
+        failOver();
+        assertThat(node(NODE_B).orders).extracting(JobOrder::from).containsExactly(HALF);
+        assertThat(outcomeOf(load))
+                .isEqualTo(Transfer.Outcome.inProgress(new Transfer.Counts(5, 70, 0)));
+        assertThat(world.denies(NODE_B, ACCOUNT, TARGET)).isTrue();
+
+        world.restart(NODE_A);
+        node(NODE_B).report(JobWorker.State.DONE, ALL, "");
+        world.run(5_000);
+        assertThat(outcomeOf(load).status()).isEqualTo(Transfer.Status.COMPLETED);
+        assertThat(world.denies(NODE_B, ACCOUNT, TARGET)).isFalse();
+    }
+
+    @Test
+    void aFailedImportLeavesItsReasonAndNoTable() {
+        Transfer load = beginImport();
+        TransferFailure failure =
+                new TransferFailure(TransferFailure.NO_SUCH_BUCKET, "gone: for good");
+
+        node(NODE_A).report(JobWorker.State.FAILED, HALF, failure.toString());
+        world.run(5_000);
+
+        assertThat(outcomeOf(load).failure()).contains(failure);
+        assertThat(world.store.table(ACCOUNT, TARGET)).isEmpty();
+    }
+
+    @Test
+    void aTableWhoseImportGotNoRecordIsDeleted() {
+        TableDescriptor table = wanted(TARGET);
+        assertThat(
+                        world.ask(
+                                new AdminRequest.CreateTable(
+                                        table.withSettings(
+                                                table.settings().withRestore(Restore.ofImport())))))
+                .isInstanceOf(AdminResponse.Table.class);
+
+        world.run(5_000);
+
+        assertThat(world.store.table(ACCOUNT, TARGET)).isEmpty();
+    }
+
+    @Test
+    void aClusterWithoutBucketsSaysWhatToSet() {
+        world.host(NODE_A).hasBuckets = false;
+
+        assertThat(errorOf(export(Optional.empty())).message()).contains("bucketStore");
+    }
+}

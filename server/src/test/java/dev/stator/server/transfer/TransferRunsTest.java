@@ -1,0 +1,301 @@
+package dev.stator.server.transfer;
+
+import dev.stator.model.table.TableStatus;
+import dev.stator.model.table.TableId;
+import java.io.ByteArrayInputStream;
+import dev.stator.model.Item;
+import dev.stator.core.jobs.JobWorker;
+import org.junit.jupiter.params.provider.CsvSource;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.model.table.TableIdentity;
+import java.util.List;
+import java.util.Iterator;
+import dev.stator.model.ItemSize;
+import java.util.zip.GZIPInputStream;
+import dev.stator.server.buckets.BucketException;
+import dev.stator.model.table.TableDescriptor;
+import org.junit.jupiter.params.provider.EnumSource;
+import dev.stator.model.table.TableSettings;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import dev.stator.core.transfer.ExportFilter;
+import dev.stator.model.table.TableSchema;
+import dev.stator.model.table.KeySchema;
+import java.util.ArrayList;
+import dev.stator.storage.archive.jobs.ItemSource;
+import java.util.Comparator;
+import java.io.OutputStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import java.io.InputStream;
+import java.util.stream.IntStream;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.model.table.ScalarType;
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.stator.core.format.StoredItem;
+import java.util.Optional;
+import dev.stator.core.transfer.TransferSpec;
+import java.util.Arrays;
+import dev.stator.core.transfer.Transfer;
+import java.util.Map;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.AttributeValue;
+import dev.stator.core.transfer.BucketPath;
+import org.jspecify.annotations.Nullable;
+import dev.stator.model.table.KeyAttribute;
+import java.util.Objects;
+import java.io.ByteArrayOutputStream;
+import dev.stator.model.DecimalNumber;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import com.github.luben.zstd.ZstdOutputStream;
+import dev.stator.core.transfer.TransferSpec.Format;
+import dev.stator.core.transfer.TransferSpec.Compression;
+
+/** Tests what exports write and what imports read, from any checkpoint on. */
+class TransferRunsTest {
+    private static final BucketPath PATH =
+            new BucketPath("own", Optional.empty(), Optional.empty());
+    private static final KeySchema KEY = KeySchema.of(new KeyAttribute("pk", ScalarType.N));
+    private static final TableDescriptor TABLE =
+            new TableDescriptor(
+                    new TableIdentity("123456789012", "orders", new TableId(7), 0),
+                    TableStatus.ACTIVE,
+                    TableSchema.of(KEY),
+                    TableSettings.of(TableSettings.Billing.onDemand(0)),
+                    List.of());
+
+    private final MemoryBucket bucket = new MemoryBucket();
+    private final List<Item> loaded = new ArrayList<>();
+
+    private static Transfer transferOf(TransferSpec spec) {
+        return new Transfer(
+                9,
+                TABLE,
+                "local",
+                "token",
+                spec,
+                1_000,
+                2_000,
+                Transfer.Outcome.inProgress(Transfer.Counts.NONE));
+    }
+
+    private static Item item(int key, String value) {
+        AttributesBuilder item = new AttributesBuilder();
+        item.put("pk", new AttributeValue.N(DecimalNumber.of(key)));
+        item.put("v", new AttributeValue.S(value));
+        return item.toItem();
+    }
+
+    private static String line(int key) {
+        return "{\"Item\":{\"pk\":{\"N\":\"" + key + "\"},\"v\":{\"S\":\"x\"}}}\n";
+    }
+
+    private static byte[] compressed(Compression compression, String text) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out =
+                switch (compression) {
+                    case NONE -> bytes;
+                    case GZIP -> new GZIPOutputStream(bytes);
+                    case ZSTD -> new ZstdOutputStream(bytes);
+                }) {
+            out.write(text.getBytes(UTF_8));
+        }
+        return bytes.toByteArray();
+    }
+
+    private ImportFeed feed(Format format, Compression compression, JobProgress from)
+            throws IOException {
+        return new ImportFeed(
+                transferOf(
+                        new TransferSpec.Import(
+                                PATH, format, compression, Optional.empty(), List.of())),
+                bucket,
+                from);
+    }
+
+    /** Reads all, and begins again at the checkpoint after so many rows. */
+    private JobProgress load(Format format, Compression compression, int rowsPerRun)
+            throws IOException {
+        JobProgress progress = JobProgress.NONE;
+        for (boolean hasEnded = false; !hasEnded; ) {
+            try (ImportFeed feed = feed(format, compression, progress)) {
+                long end = (long) loaded.size() + rowsPerRun;
+                while (!feed.hasEnded() && loaded.size() < end) {
+                    Optional.ofNullable(feed.next()).ifPresent(row -> loaded.add(row.item()));
+                }
+                hasEnded = feed.hasEnded();
+                progress = feed.progress();
+            }
+        }
+        return progress;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anImportThatResumesAfterEachRowCountsEverythingOnce(Compression compression)
+            throws IOException {
+        bucket.objects.put("a", compressed(compression, line(1) + "{\"Item\":{}}\n" + line(2)));
+        bucket.objects.put("b", new byte[0]);
+        bucket.objects.put("c", compressed(compression, line(3) + "{\"Item\":\n" + line(99)));
+        bucket.objects.put("d", compressed(compression, "\uFEFF" + line(4)));
+
+        JobProgress progress = load(Format.DYNAMODB_JSON, compression, 1);
+
+        assertThat(loaded).containsExactly(item(1, "x"), item(2, "x"), item(3, "x"), item(4, "x"));
+        assertThat(List.of(progress.items(), progress.files().errors(), progress.files().files()))
+                .containsExactly(4L, 2L, 4L);
+        assertThat(progress.files().firstError()).startsWith("item 2 of 'a': ");
+    }
+
+    @Test
+    void csvHasStringsButForItsKeys() throws IOException {
+        bucket.objects.put(
+                "a",
+                "v,pk,none\r\n\" 1,\n\"\"\",1,\r\n007,2,\r\nx,y,\r\nshort,3\r\n".getBytes(UTF_8));
+
+        JobProgress progress = load(Format.CSV, Compression.NONE, 1);
+
+        assertThat(loaded).containsExactly(item(1, " 1,\n\""), item(2, "007"));
+        assertThat(progress.files().errors()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DYNAMODB_JSON,GZIP,' '", "ION,ZSTD,{", "CSV,ZSTD,x"})
+    void anObjectThatExpandsWithoutAnItemIsGivenUp(
+            Format format, Compression compression, String filler) throws IOException {
+        bucket.objects.put(
+                "bomb",
+                compressed(compression, filler.repeat(ObjectRecords.RECORD_BYTES_MAX * 5 / 4)));
+
+        assertThat(load(format, compression, 1).files().firstError())
+                .contains("more than 4 MiB of text", "rest of the object");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GZIP", "ZSTD"})
+    void anObjectThatIsCutShortIsAnError(Compression compression) throws IOException {
+        byte[] whole = compressed(compression, line(1) + line(2));
+        bucket.objects.put("cut", Arrays.copyOf(whole, whole.length - 3));
+
+        assertThat(load(Format.DYNAMODB_JSON, compression, 9).files().firstError())
+                .contains("not whole and sound " + compression);
+    }
+
+    @Test
+    void anOutageIsNoErrorOfAnItemAndAReplacedObjectEndsTheJob() throws IOException {
+        bucket.objects.put("a", compressed(Compression.GZIP, line(1) + line(2)));
+        bucket.failsFrom = 0;
+        assertThatThrownBy(() -> load(Format.DYNAMODB_JSON, Compression.GZIP, 9))
+                .hasMessage("the bucket is away");
+
+        bucket.failsFrom = Long.MAX_VALUE;
+        try (ImportFeed feed = feed(Format.DYNAMODB_JSON, Compression.GZIP, JobProgress.NONE)) {
+            assertThat(feed.next()).isNull();
+            assertThat(feed.next()).isNotNull();
+            bucket.objects.put("a", compressed(Compression.GZIP, line(3)));
+            assertThatThrownBy(() -> feed(Format.DYNAMODB_JSON, Compression.GZIP, feed.progress()))
+                    .isInstanceOf(BucketException.class);
+        }
+    }
+
+    private ExportRun export(List<Item> items, ExportFilter filter, JobProgress from)
+            throws IOException {
+        Transfer export =
+                transferOf(
+                        new TransferSpec.Export(
+                                PATH,
+                                Format.DYNAMODB_JSON,
+                                false,
+                                Optional.empty(),
+                                Optional.empty(),
+                                TransferSpec.Sse.NONE,
+                                filter));
+        ItemSource source =
+                (_, range) -> {
+                    Iterator<ItemSource.Entry> entries =
+                            items.stream()
+                                    .map(item ->
+                                            new ItemSource.Entry(
+                                                    KEY.placementKey(item),
+                                                    StoredItem.of(item, 1, ItemSize.of(item))))
+                                    .filter(entry -> range.contains(entry.key()))
+                                    .sorted(Comparator.comparing(ItemSource.Entry::key))
+                                    .iterator();
+                    return () -> entries.hasNext() ? entries.next() : null;
+                };
+        return new ExportRun(
+                new ExportRecords(source, new JobOrder.Export(export, 1), from),
+                new ExportFiles(export, bucket),
+                from);
+    }
+
+    private static void finish(ExportRun run) throws IOException {
+        while (run.state() != JobWorker.State.DONE) {
+            run.step(true);
+        }
+    }
+
+    private List<String> dataKeys() {
+        return bucket.objects.keySet().stream().filter(key -> key.contains("/data/")).toList();
+    }
+
+    @Test
+    void aResumedExportWritesTheSameFilesAndMissesALostOne() throws IOException {
+        List<Item> items =
+                IntStream.range(0, 25).mapToObj(key -> item(key, "x".repeat(400_000))).toList();
+        ExportRun first = export(items, ExportFilter.NONE, JobProgress.NONE);
+        while (first.progress().items() == 0) {
+            first.step(true);
+        }
+        JobProgress checkpoint = first.progress();
+        finish(first);
+        List<String> written = dataKeys();
+
+        ExportRun second = export(items, ExportFilter.NONE, checkpoint);
+        finish(second);
+
+        assertThat(dataKeys()).hasSize(2).isEqualTo(written);
+        assertThat(second.progress()).isEqualTo(first.progress());
+        assertThat(second.progress().items()).isEqualTo(items.size());
+        bucket.objects.remove(written.getFirst());
+        assertThatThrownBy(() -> finish(export(items, ExportFilter.NONE, checkpoint)))
+                .hasMessageContaining("Data files were deleted");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    pk = :two | | {"Item":{"v":{"S":"v2"}}}
+                     | pk > :two | {"Item":{"v":{"S":"v3"}}}
+                    pk = :two | attribute_not_exists(v) | ''
+                    """)
+    void aFilterChoosesItemsAndAttributes(
+            @Nullable String keys, @Nullable String filter, String text) throws IOException {
+        SequencedMap<String, AttributeValue> values =
+                new LinkedHashMap<>(Map.of(":two", new AttributeValue.N(DecimalNumber.of(2))));
+
+        finish(
+                export(
+                        List.of(item(1, "v1"), item(2, "v2"), item(3, "v3")),
+                        new ExportFilter(
+                                Optional.ofNullable(keys),
+                                Optional.ofNullable(filter),
+                                Optional.of("v"),
+                                Optional.empty(),
+                                Optional.of(values)),
+                        JobProgress.NONE));
+
+        try (InputStream in =
+                new GZIPInputStream(
+                        new ByteArrayInputStream(
+                                Objects.requireNonNull(
+                                        bucket.objects.get(dataKeys().getFirst()))))) {
+            assertThat(new String(in.readAllBytes(), UTF_8).strip()).isEqualTo(text);
+        }
+    }
+}
