@@ -230,7 +230,6 @@ class AccountsTest {
                     ListPartitions | {}                            | "Partitions":[
                     ListScrubs     | {}                            | "Overdue":false
                     DescribeArchive | {}                           | "Findings":[
-                    ConfigureThrottling | {}                       | "Mode":"off"
                     ListEvents     | {}                            | "Events":[
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'

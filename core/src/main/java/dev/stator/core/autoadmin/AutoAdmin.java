@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.wire.ThrottlingMessage.PushThrottling;
 import dev.stator.core.autoadmin.archive.SpoolReporter;
 import dev.stator.core.autoadmin.context.AdminClock;
 import dev.stator.core.autoadmin.context.AdminContext;
@@ -156,7 +155,6 @@ public final class AutoAdmin {
             case ProgressTold(List<GroupProgress> told) ->
                     told.forEach(report -> progress.put(report, clock.nowNanos()));
             case PushNodes(NodeList nodes) -> surroundings.host().nodesKnown(nodes);
-            case PushThrottling(var setting) -> surroundings.host().throttlingKnown(setting);
             case AskUsage(long callId) ->
                     send.accept(
                             new Envelope(

@@ -3,8 +3,6 @@ package dev.stator.core.autoadmin;
 import dev.stator.core.autoadmin.disaster.DisasterAdmin;
 import dev.stator.core.autoadmin.transfers.TransferAdmin;
 import dev.stator.core.autoadmin.jobs.Restores;
-import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
-import dev.stator.core.autoadmin.throttling.ThrottlingAdmin;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
@@ -67,7 +65,6 @@ final class Tenure {
     private final TransferAdmin transfers;
     private final JobAdmin jobs;
     private final RecoveryAdmin recovery;
-    private final ThrottlingAdmin throttling;
     private final DisasterAdmin disaster;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
@@ -95,7 +92,6 @@ final class Tenure {
                                 transfers.exports(),
                                 transfers.imports()));
         recovery = new RecoveryAdmin(context, archive, tables);
-        throttling = new ThrottlingAdmin(context);
         reconciler = new Reconciler(context);
         endedGroups = new EndedGroupsFeed(context);
         reconciler.reload();
@@ -123,7 +119,6 @@ final class Tenure {
         @Override
         public void nodesChanged(NodeList list) {
             nodes.nodesChanged(list);
-            throttling.publish();
         }
     }
 
@@ -156,7 +151,6 @@ final class Tenure {
         tables.advance();
         nodes.raiseLevelIfOffered();
         streams.advance();
-        throttling.tick();
         context.usage().tick();
         archive.tick();
         splits.advance();
@@ -183,7 +177,6 @@ final class Tenure {
             case AdminRequest.ListStreams list -> streams.list(list, reply);
             case AdminRequest.AboutStreamResource about -> streams.request(about, reply);
             case AdminRequest.DescribeArchive describe -> archive.describe(describe, reply);
-            case AdminRequest.AboutThrottling about -> throttling.request(about, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
             case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
             case AdminRequest.RestoreCluster restore -> disaster.request(restore, reply);
@@ -199,7 +192,6 @@ final class Tenure {
             case PartitionAnswer(long callId, var response) ->
                     context.partition().answered(callId, response);
             case UsageTold answer -> context.usage().told(from, answer);
-            case PeaksSeen seen -> throttling.seen(seen);
             case SpoolReported told -> archive.reported(from, told);
             case TablesTaken answer -> {
                 context.feed().taken(from, answer);

@@ -1,7 +1,5 @@
 package dev.stator.core.operations;
 
-import dev.stator.core.operations.nodes.ConfigureThrottlingOperation;
-import dev.stator.core.operations.api.ConfigureThrottlingRequest;
 import dev.stator.core.operations.api.RestoreClusterRequest;
 import dev.stator.core.operations.api.ImportTableRequest;
 import dev.stator.core.operations.api.ExportTableToPointInTimeRequest;
@@ -136,8 +134,6 @@ public final class Operations {
             case ListPartitionsRequest list -> NodeOperations.list(list, context);
             case ListScrubsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);
-            case ConfigureThrottlingRequest configure ->
-                    ConfigureThrottlingOperation.start(configure, context);
             case DescribeArchiveRequest describe -> NodeOperations.describe(describe, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);
             case DrainNodeRequest drain -> NodeOperations.drain(drain, context);

@@ -1,6 +1,5 @@
 package dev.stator.core.partition;
 
-import dev.stator.core.metering.IndexCosts;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.Command.CollectionChanges;
 import dev.stator.core.format.Command.CollectionEffect;
@@ -66,11 +65,6 @@ final class LocalIndexes {
         return schema.isPresent()
                 ? schema.get().isTooLarge(item, itemBytes)
                 : itemBytes > ItemSize.MAX_ITEM_BYTES;
-    }
-
-    IndexCosts costs() {
-        return schema.map(table -> IndexCosts.NONE.and(table.key(), table.localIndexes()))
-                .orElse(IndexCosts.NONE);
     }
 
     /** The keys of the table and of its local indexes. */

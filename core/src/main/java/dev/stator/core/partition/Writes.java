@@ -1,6 +1,5 @@
 package dev.stator.core.partition;
 
-import dev.stator.core.partition.TableRules.IndexEffects;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.Command.CollectionEffect;
@@ -312,7 +311,6 @@ final class Writes {
                 }
                 told = answer.inCollectionOf(effect.get().collectionBytes());
             }
-            told = told.withIndexes(rules.indexUnits(queue.image(), image));
             change = Optional.of(change(queue, image, prepare.mark().timestampMicros()));
         }
         byte[] command =
@@ -359,10 +357,9 @@ final class Writes {
         Optional<EncodedCommand> change = Optional.empty();
         if (!nothingThere) {
             Change made = change(queue, image, timestamp);
-            IndexEffects effects = new IndexEffects(rules.indexUnits(before, image), effect);
             change =
                     Optional.of(
-                            EncodedCommand.of(rules.command(made, before, image, effects, false)));
+                            EncodedCommand.of(rules.command(made, before, image, effect, false)));
         }
         byte[] command =
                 CommandCodec.encode(
@@ -422,15 +419,14 @@ final class Writes {
             answerUnchanged(queue, caller, Evaluated.collectionTooLarge(queue.image()));
             return;
         }
-        IndexEffects effects = new IndexEffects(rules.indexUnits(queue.image(), image), effect);
         byte[] command =
                 rules.command(
-                        change(queue, image, timestamp), queue.image(), image, effects, expired);
+                        change(queue, image, timestamp), queue.image(), image, effect, expired);
         if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
             answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;
         }
-        Written answer = changed.answer().withIndexes(effects.units());
+        Written answer = changed.answer();
         PendingWrite write =
                 propose(
                         queue,

@@ -1,6 +1,5 @@
 package dev.stator.core.routing;
 
-import dev.stator.core.wire.Quotas;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
@@ -92,11 +91,6 @@ final class RequestRun implements OperationContext {
     @Override
     public String accountId() {
         return arrival.caller().accountId();
-    }
-
-    @Override
-    public Quotas quotas() {
-        return core.throttling().setting().quotasOf(accountId());
     }
 
     @Override

@@ -1,7 +1,5 @@
 package dev.stator.core.routing;
 
-import java.util.function.Supplier;
-import dev.stator.core.admission.Throttling;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
@@ -22,27 +20,25 @@ import java.util.stream.Stream;
  * @param inOneProcess whether the router and all nodes are, so that no node is nearer than another
  * @param tableChanges how often MemDS nodes of this process have learnt of a change of any table;
  *     what the router was told before the last one it asks anew
- * @param throttling supplies the throttling that is in force
  */
 public record RouterPlace(
         Address address,
         List<ClusterNode> nodes,
         String region,
         boolean inOneProcess,
-        LongSupplier tableChanges,
-        Supplier<Throttling> throttling) {
+        LongSupplier tableChanges) {
     public RouterPlace {
         nodes = nodesFrom(address, nodes);
     }
 
     /** In a cluster of several processes, without MemDS nodes in this one. */
     public RouterPlace(Address address, List<ClusterNode> nodes, String region) {
-        this(address, nodes, region, false, () -> 0, () -> Throttling.OFF);
+        this(address, nodes, region, false, () -> 0);
     }
 
     /** The same where the cluster has these nodes, its own among them. */
     RouterPlace among(List<ClusterNode> present) {
-        return new RouterPlace(address, present, region, inOneProcess, tableChanges, throttling);
+        return new RouterPlace(address, present, region, inOneProcess, tableChanges);
     }
 
     /**

@@ -27,7 +27,6 @@ public sealed interface Message
                 IndexMessage,
                 MembershipMessage,
                 SplitMessage,
-                ThrottlingMessage,
                 MetadataMessage,
                 AdminMessage {
 
@@ -89,7 +88,6 @@ public sealed interface Message
                     MetadataMessage.AskUsage _,
                     MetadataMessage.UsageTold _,
                     AboutSpool _,
-                    ThrottlingMessage _,
                     AdminMessage.AdminCall _ ->
                     role == Address.Role.ADMIN;
         };

@@ -2,7 +2,6 @@ package dev.stator.core.autoadmin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
@@ -98,7 +97,6 @@ public final class SmallWorld {
         public NodeUsage usage = NodeUsage.NONE;
 
         public Optional<ArchivePort> archive = Optional.empty();
-        public ThrottlingSetting throttling = ThrottlingSetting.DEFAULT;
         public JobWorker worker = JobWorker.NONE;
         public boolean hasBuckets;
 
@@ -147,11 +145,6 @@ public final class SmallWorld {
                         @Override
                         public int shardsOfEachTable() {
                             return shards;
-                        }
-
-                        @Override
-                        public void throttlingKnown(ThrottlingSetting setting) {
-                            throttling = setting;
                         }
 
                         @Override

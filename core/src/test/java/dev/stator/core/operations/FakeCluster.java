@@ -2,7 +2,6 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.Quotas;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
@@ -272,11 +271,6 @@ final class FakeCluster {
         }
 
         @Override
-        public Quotas quotas() {
-            return Quotas.DEFAULT;
-        }
-
-        @Override
         public String operationName() {
             return operationName;
         }
@@ -516,8 +510,7 @@ final class FakeCluster {
                 case AdminRequest.DescribeTable(String account, String name) ->
                         new AdminResponse.Table(existing(name).descriptor, TableContents.NONE);
                 case AdminRequest.DeleteTable(String account, String name) -> delete(name);
-                case AdminRequest.AboutStreamResource _, AdminRequest.AboutThrottling _ ->
-                        FeatureLevel.answerOfOlder(request);
+                case AdminRequest.AboutStreamResource _ -> FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutRecovery _,
                         AdminRequest.RestoreCluster _,
                         AdminRequest.AboutTransfers _,

@@ -2,7 +2,6 @@ package dev.stator.core.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.replication.Ballot;
@@ -37,16 +36,12 @@ class FeatureLevelTest {
                             + " OrderSpool SpoolReported DescribeArchive AdminResponse.Archive"
                             + " Change.Load DescribeRecovery ChangeRecovery RestoreTable RestoreArchivedTable RestoreCluster ClusterPlan ListJobs CancelJob AdminResponse.Recovery AdminResponse.Jobs"
                             + " StartTransfer ListTransfers AdminResponse.Transfers"
-                            + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
-        }
-        if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
-            return FeatureLevel.HIGHEST;
         }
         for (int level = FeatureLevel.HIGHEST; level > FeatureLevel.FIRST; level--) {
             for (String kind : KINDS.get(level - 2).split(" ", -1)) {

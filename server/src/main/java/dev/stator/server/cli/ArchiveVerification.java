@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The part of {@code stator verify} that checks an archive, or one backup in it. It needs no
+ * The part of {@code stator verify} that checks an archive. It needs no
  * cluster, and the archive's own cluster may be running.
  */
 final class ArchiveVerification {
@@ -67,9 +67,6 @@ final class ArchiveVerification {
                     .build();
     private final OptionSpec cluster =
             text("--cluster", "ID", "The cluster, if the archive has several.").build();
-    private final OptionSpec backup =
-            text("--backup", "BACKUP", "Read only the backups with this ARN or name, item by item.")
-                    .build();
 
     ArchiveVerification(Console console) {
         this.console = console;
@@ -83,7 +80,7 @@ final class ArchiveVerification {
     }
 
     private List<OptionSpec> options() {
-        return List.of(place, endpoint, keyFile, cluster, backup);
+        return List.of(place, endpoint, keyFile, cluster);
     }
 
     void addTo(CommandSpec spec) {

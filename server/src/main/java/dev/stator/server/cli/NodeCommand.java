@@ -1,6 +1,5 @@
 package dev.stator.server.cli;
 
-import java.util.Objects;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.core.wire.NodeRoles;
 import dev.stator.server.config.ConfigException;
@@ -68,7 +67,6 @@ final class NodeCommand implements Callable<Integer> {
                             "Join the cluster of the other nodes in the file where this node is in none. The file may list"
                                     + " some of them only.")
                     .build();
-    private final OptionSpec throttling = SharedOptions.throttling();
     private final ScrubOptions scrub = new ScrubOptions();
     private final ArchiveOptions archive = new ArchiveOptions();
     private final OptionSpec newZone =
@@ -112,7 +110,6 @@ final class NodeCommand implements Callable<Integer> {
                         .addOption(newZone)
                         .addOption(role)
                         .addOption(metricsPort)
-                        .addOption(throttling)
                         .addOption(logLevel);
         scrub.addTo(spec);
         archive.addToNode(spec);
@@ -189,9 +186,6 @@ final class NodeCommand implements Callable<Integer> {
                                         addsZone));
         NodeConfig given =
                 read.withScrub(scrub.over(read.scrub()))
-                        .withThrottling(
-                                Objects.requireNonNullElse(
-                                        throttling.getValue(), read.throttling()))
                         .withBuckets(archive.over(read.buckets()))
                         .withArchive(archive.over(read.archive()).checkedForNode());
         return ServerRun.run(

@@ -1,6 +1,5 @@
 package dev.stator.server.cli;
 
-import java.util.Objects;
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.EmbeddedFlags;
@@ -46,7 +45,6 @@ final class StartCommand implements Callable<Integer> {
                                     + EmbeddedFlags.DEFAULT_DATA_DIR
                                     + ".")
                     .build();
-    private final OptionSpec throttling = SharedOptions.throttling();
     private final ScrubOptions scrub = new ScrubOptions();
     private final ArchiveOptions archive = new ArchiveOptions();
     private final OptionSpec inMemory =
@@ -93,7 +91,6 @@ final class StartCommand implements Callable<Integer> {
                         .addOption(asLocal)
                         .addOption(config)
                         .addOption(metricsPort)
-                        .addOption(throttling)
                         .addOption(logLevel);
         scrub.addTo(spec);
         archive.addToStart(spec);
@@ -109,8 +106,7 @@ final class StartCommand implements Callable<Integer> {
                         "Flags win over the configuration file, whose keys are host, port, dataDir,"
                                 + " inMemory,",
                         "region, tls, metrics, scrubPeriod, scrubRate, archive, archiveEndpoint,",
-                        "archiveKeyFile, archiveSpool, archiveSize, throttling, and credentials or",
-                        "credentialsFile:",
+                        "archiveKeyFile, archiveSpool, archiveSize, and credentials or credentialsFile:",
                         "",
                         "  port: 8000",
                         "  dataDir: /var/lib/stator        # relative paths start at the file's"
@@ -165,8 +161,6 @@ final class StartCommand implements Callable<Integer> {
         EmbeddedConfig read =
                 file.map(ConfigFile::read).orElseGet(ConfigFile::empty).embedded(flags);
         return read.withScrub(scrub.over(read.scrub()))
-                .withThrottling(
-                        Objects.requireNonNullElse(throttling.getValue(), read.throttling()))
                 .withBuckets(archive.over(read.buckets()))
                 .withArchive(archive.over(read.archive()).checked())
                 .withSeed(

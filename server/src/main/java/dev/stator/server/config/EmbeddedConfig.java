@@ -21,8 +21,7 @@ public record EmbeddedConfig(
         boolean asDynamoDbLocal,
         ScrubLimits scrub,
         ArchiveSettings archive,
-        BucketSettings buckets,
-        ThrottlingMode throttling) {
+        BucketSettings buckets) {
     /** The zones of the embedded cluster, one storage node in each. */
     public static final List<String> ZONES = List.of("a", "b", "c");
 
@@ -41,8 +40,7 @@ public record EmbeddedConfig(
                 false,
                 ScrubLimits.DEFAULT,
                 ArchiveSettings.NONE,
-                BucketSettings.NONE,
-                ThrottlingMode.OFF);
+                BucketSettings.NONE);
     }
 
     /** The same with other tables and items to begin with. */
@@ -56,13 +54,12 @@ public record EmbeddedConfig(
                 asDynamoDbLocal,
                 scrub,
                 archive,
-                buckets,
-                throttling);
+                buckets);
     }
 
     public EmbeddedConfig withDynamoDbLocal(boolean as) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, as, scrub, archive, buckets, throttling);
+                http, data, access, metrics, seed, as, scrub, archive, buckets);
     }
 
     public EmbeddedConfig withScrub(ScrubLimits limits) {
@@ -75,8 +72,7 @@ public record EmbeddedConfig(
                 asDynamoDbLocal,
                 limits,
                 archive,
-                buckets,
-                throttling);
+                buckets);
     }
 
     public EmbeddedConfig withArchive(ArchiveSettings settings) {
@@ -89,8 +85,7 @@ public record EmbeddedConfig(
                 asDynamoDbLocal,
                 scrub,
                 settings,
-                buckets,
-                throttling);
+                buckets);
     }
 
     public EmbeddedConfig withBuckets(BucketSettings settings) {
@@ -103,14 +98,9 @@ public record EmbeddedConfig(
                 asDynamoDbLocal,
                 scrub,
                 archive,
-                settings,
-                throttling);
+                settings);
     }
 
-    public EmbeddedConfig withThrottling(ThrottlingMode mode) {
-        return new EmbeddedConfig(
-                http, data, access, metrics, seed, asDynamoDbLocal, scrub, archive, buckets, mode);
-    }
 
     /** Returns the name of a zone's directory within the data directory. */
     public static String directoryOf(String zone) {

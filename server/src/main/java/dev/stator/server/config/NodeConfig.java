@@ -27,8 +27,7 @@ public record NodeConfig(
         boolean addsZone,
         ScrubLimits scrub,
         ArchiveSettings archive,
-        BucketSettings buckets,
-        ThrottlingMode throttling) {
+        BucketSettings buckets) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -56,8 +55,7 @@ public record NodeConfig(
                 false,
                 ScrubLimits.DEFAULT,
                 ArchiveSettings.NONE,
-                BucketSettings.NONE,
-                ThrottlingMode.OFF);
+                BucketSettings.NONE);
     }
 
     public NodeConfig withScrub(ScrubLimits limits) {
@@ -72,8 +70,7 @@ public record NodeConfig(
                 addsZone,
                 limits,
                 archive,
-                buckets,
-                throttling);
+                buckets);
     }
 
     public NodeConfig withArchive(ArchiveSettings settings) {
@@ -88,8 +85,7 @@ public record NodeConfig(
                 addsZone,
                 scrub,
                 settings,
-                buckets,
-                throttling);
+                buckets);
     }
 
     public NodeConfig withBuckets(BucketSettings settings) {
@@ -104,25 +100,9 @@ public record NodeConfig(
                 addsZone,
                 scrub,
                 archive,
-                settings,
-                throttling);
+                settings);
     }
 
-    public NodeConfig withThrottling(ThrottlingMode mode) {
-        return new NodeConfig(
-                name,
-                nodes,
-                access,
-                metrics,
-                featureLevel,
-                rpcTls,
-                whenEmpty,
-                addsZone,
-                scrub,
-                archive,
-                buckets,
-                mode);
-    }
 
     /** The node that this process is. */
     public NodeEntry self() {

@@ -2,7 +2,6 @@ package dev.stator.server.embedded;
 
 import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.buckets.Buckets;
-import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
@@ -60,7 +59,6 @@ public final class EmbeddedCluster implements RunningServer {
     private final ZoneDirectories zones;
     private final ProcessArchive archive;
     private final Optional<Buckets> buckets;
-    private final KnownThrottling throttling;
     private final IndexProgress indexes = new IndexProgress();
     private final LocalTransport transport = new LocalTransport();
     private final SharedClock clock = new SharedClock();
@@ -80,7 +78,6 @@ public final class EmbeddedCluster implements RunningServer {
                         config.data() instanceof DataLocation.Directory);
         this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofEmbedded(config.archive(), config.data(), memory);
-        this.throttling = new KnownThrottling(config.throttling());
         this.zones = new ZoneDirectories(config.data());
         Thread loader =
                 Thread.ofPlatform()
@@ -98,8 +95,7 @@ public final class EmbeddedCluster implements RunningServer {
                             config.access(),
                             true,
                             transport,
-                            () -> RouterClocks.of(clock.get()),
-                            throttling);
+                            () -> RouterClocks.of(clock.get()));
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =
@@ -203,8 +199,7 @@ public final class EmbeddedCluster implements RunningServer {
                 memory,
                 scrub,
                 archive,
-                new JobPorts(routers.loads(watchLoop), buckets),
-                throttling);
+                new JobPorts(routers.loads(watchLoop), buckets));
     }
 
     private void addMetrics(MetricSnapshots.Builder all) {

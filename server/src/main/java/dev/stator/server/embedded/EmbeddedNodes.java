@@ -1,7 +1,7 @@
 package dev.stator.server.embedded;
 
 import dev.stator.server.runtime.JobPorts;
-import dev.stator.server.runtime.KnownThrottling;
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -70,8 +70,7 @@ final class EmbeddedNodes implements AutoCloseable {
             MemoryBudget memory,
             ScrubLimits scrub,
             ProcessArchive archive,
-            JobPorts jobs,
-            KnownThrottling throttling) {}
+            JobPorts jobs) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -184,8 +183,7 @@ final class EmbeddedNodes implements AutoCloseable {
                         shared.memory(),
                         shared.scrub(),
                         Optional.of(shared.archive().accessOf(genesis.clusterId())),
-                        shared.jobs(),
-                        shared.throttling());
+                        shared.jobs());
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

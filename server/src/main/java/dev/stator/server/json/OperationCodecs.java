@@ -1,6 +1,5 @@
 package dev.stator.server.json;
 
-import dev.stator.core.operations.api.ThrottlingResponse;
 import dev.stator.core.operations.api.RestoreClusterResponse;
 import dev.stator.core.operations.api.ListTransfersResponse;
 import dev.stator.core.operations.api.TransferResponse;
@@ -94,11 +93,6 @@ final class OperationCodecs {
                 ArchiveCodec::read,
                 ArchiveResponse.class,
                 ArchiveCodec::write);
-        add(
-                Operation.CONFIGURE_THROTTLING,
-                ThrottlingCodec::read,
-                ThrottlingResponse.class,
-                ThrottlingCodec::write);
         add(Operation.DRAIN_NODE, NodesCodec::readDrain, NodesResponse.class, NodesCodec::write);
         add(Operation.REMOVE_NODE, NodesCodec::readRemove, NodesResponse.class, NodesCodec::write);
         add(

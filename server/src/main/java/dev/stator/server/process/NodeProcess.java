@@ -2,7 +2,6 @@ package dev.stator.server.process;
 
 import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.buckets.Buckets;
-import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -192,7 +191,6 @@ final class NodeProcess implements RunningServer {
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
-        KnownThrottling throttling = new KnownThrottling(config.throttling(), levels::inForce);
         Routers own =
                 new Routers(
                         self,
@@ -203,10 +201,9 @@ final class NodeProcess implements RunningServer {
                                 sendOfRouter(
                                         FeatureLevel.ofRouter(envelope, levels.inForce()),
                                         transport),
-                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
-                        throttling);
+                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis));
         routers = Optional.of(own);
-        News news = new News(levels, transport, nodes, clocks, throttling);
+        News news = new News(levels, transport, nodes, clocks);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
         restorable = Optional.empty();
         parts.push(runtime);
@@ -240,7 +237,7 @@ final class NodeProcess implements RunningServer {
             NodeFiles files,
             Transport transport,
             Routers own,
-            News news,
+            ClusterNews news,
             NodeThreads threads)
             throws IOException {
         return new NodeRuntime(
@@ -254,7 +251,6 @@ final class NodeProcess implements RunningServer {
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
                                 memory)
                         .with(news)
-                        .with(news.throttling())
                         .with(config.scrub())
                         .withArchive(
                                 archive.map(opened -> opened.accessOf(genesis.clusterId())),
@@ -341,11 +337,7 @@ final class NodeProcess implements RunningServer {
     }
 
     private record News(
-            AnnouncedLevels levels,
-            RpcTransport transport,
-            KnownNodes nodes,
-            WallClocks clocks,
-            KnownThrottling throttling)
+            AnnouncedLevels levels, RpcTransport transport, KnownNodes nodes, WallClocks clocks)
             implements ClusterNews {
         @Override
         public boolean mayLead() {

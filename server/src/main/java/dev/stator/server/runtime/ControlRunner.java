@@ -1,7 +1,5 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.wire.ThrottlingMode;
-import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
@@ -75,7 +73,6 @@ public final class ControlRunner implements EventLoop.Owner {
                         transport::send,
                         new Host(
                                 plan.news(),
-                                plan.throttling(),
                                 usage,
                                 changes,
                                 replicas,
@@ -98,7 +95,6 @@ public final class ControlRunner implements EventLoop.Owner {
 
     private record Host(
             ClusterNews news,
-            KnownThrottling throttling,
             UsageGauge gauge,
             GroupChanges changes,
             OwnReplicas replicas,
@@ -132,16 +128,6 @@ public final class ControlRunner implements EventLoop.Owner {
         @Override
         public void keyNamed(TableDescriptor table) {
             ControlRunner.keyNamed(table);
-        }
-
-        @Override
-        public ThrottlingMode configuredThrottling() {
-            return throttling.configured();
-        }
-
-        @Override
-        public void throttlingKnown(ThrottlingSetting setting) {
-            throttling.take(setting);
         }
 
         @Override

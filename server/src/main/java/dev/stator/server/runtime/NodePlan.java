@@ -31,8 +31,7 @@ public record NodePlan(
         MemoryBudget memory,
         ScrubLimits scrub,
         Optional<ArchiveAccess> archive,
-        JobPorts jobs,
-        KnownThrottling throttling) {
+        JobPorts jobs) {
 
     public NodePlan {
         founders = List.copyOf(founders);
@@ -59,8 +58,7 @@ public record NodePlan(
                 memory,
                 ScrubLimits.DEFAULT,
                 Optional.empty(),
-                JobPorts.NONE,
-                new KnownThrottling(ThrottlingMode.OFF));
+                JobPorts.NONE);
     }
 
     public NodePlan with(ClusterNews others) {
@@ -76,8 +74,7 @@ public record NodePlan(
                 memory,
                 scrub,
                 archive,
-                jobs,
-                throttling);
+                jobs);
     }
 
     public NodePlan with(ScrubLimits limits) {
@@ -93,15 +90,9 @@ public record NodePlan(
                 memory,
                 limits,
                 archive,
-                jobs,
-                throttling);
+                jobs);
     }
 
-    public NodePlan with(KnownThrottling known) {
-        return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, archive,
-                jobs, known);
-    }
 
     public NodePlan withArchive(Optional<ArchiveAccess> access, JobPorts port) {
         return new NodePlan(
@@ -116,8 +107,7 @@ public record NodePlan(
                 memory,
                 scrub,
                 access,
-                port,
-                throttling);
+                port);
     }
 
     /**

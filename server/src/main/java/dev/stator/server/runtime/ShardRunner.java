@@ -1,6 +1,5 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
@@ -119,10 +118,6 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
         default boolean diskIsExhausted() {
             return false;
-        }
-
-        default Throttling throttling() {
-            return Throttling.OFF;
         }
 
         default boolean mayLead() {
@@ -387,11 +382,6 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public Optional<SpoolPort> spool() {
         return node.spool().map(spool -> new ShardSpool(spool, scrub.orElseThrow(), this::resume));
-    }
-
-    @Override
-    public Throttling throttling() {
-        return node.throttling();
     }
 
     @Override

@@ -3,8 +3,6 @@ package dev.stator.server.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.server.runtime.JobPorts;
-import dev.stator.server.runtime.KnownThrottling;
-import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.archive.ProcessArchive;
@@ -39,8 +37,7 @@ class EmbeddedNodesTest {
                                 ArchiveSettings.NONE,
                                 new DataLocation.InMemory(),
                                 MemoryBudget.ofProcess(3)),
-                        JobPorts.NONE,
-                        new KnownThrottling(ThrottlingMode.OFF));
+                        JobPorts.NONE);
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.server.config.BucketSettings;
-import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -162,8 +161,7 @@ class DiskReplacementTest {
                         false,
                         ScrubLimits.DEFAULT,
                         ArchiveSettings.NONE,
-                        BucketSettings.NONE,
-                        ThrottlingMode.OFF);
+                        BucketSettings.NONE);
         return run(config, empty);
     }
 

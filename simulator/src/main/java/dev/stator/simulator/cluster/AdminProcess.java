@@ -1,7 +1,5 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.ThrottlingMode;
-import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
@@ -103,16 +101,6 @@ final class AdminProcess {
             return process.node().cluster().isAtEase()
                     ? AT_EASE
                     : USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
-        }
-
-        @Override
-        public ThrottlingMode configuredThrottling() {
-            return process.node().cluster().configuredThrottling().mode();
-        }
-
-        @Override
-        public void throttlingKnown(ThrottlingSetting setting) {
-            process.know(setting);
         }
 
         @Override

@@ -1,7 +1,5 @@
 package dev.stator.simulator.cluster;
 
-import dev.stator.core.wire.ThrottlingSetting;
-import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.jobs.LoadPort;
@@ -73,7 +71,6 @@ final class NodeProcess implements ArchiveHost {
     private final AdminProcess admin;
     private final RouterProcess router;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
     private boolean alive = true;
     private boolean started;
     private boolean paused;
@@ -132,18 +129,6 @@ final class NodeProcess implements ArchiveHost {
 
     private static List<NodeId> ids(NodeList nodes) {
         return nodes.nodes().stream().map(ClusterNode::node).toList();
-    }
-
-    Throttling throttling() {
-        Throttling configured = node.cluster().configuredThrottling();
-        return (setting.version() == 0 ? configured : Throttling.of(configured.mode(), setting))
-                .atLevel(node.cluster().versions().inForceAt(node));
-    }
-
-    void know(ThrottlingSetting told) {
-        if (told.version() > setting.version()) {
-            setting = told;
-        }
     }
 
     /** The cluster has these nodes from now on. */

@@ -59,8 +59,7 @@ final class RouterProcess {
                         process.node().known().nodes(),
                         REGION,
                         false,
-                        process.tableNews()::changes,
-                        process::throttling);
+                        process.tableNews()::changes);
         this.router =
                 new Router(
                         place,

@@ -1,6 +1,5 @@
 package dev.stator.tools.cli;
 
-import dev.stator.tools.report.ThrottlingTable;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.report.ArchiveTable;
@@ -53,7 +52,6 @@ final class AdminCommand {
                         .addSubcommand("partitions", new Partitions().commandLine())
                         .addSubcommand("scrub", new Scrub().commandLine())
                         .addSubcommand("archive", new Archive().commandLine())
-                        .addSubcommand("throttling", new Throttling().commandLine())
                         .addSubcommand("events", new Events().commandLine())
                         .addSubcommand("jobs", new Jobs().commandLine())
                         .addSubcommand("restore", new Restore().commandLine())
@@ -348,32 +346,6 @@ final class AdminCommand {
         @Override
         String forPeople(String answer) {
             return ArchiveTable.of(answer);
-        }
-    }
-
-    private final class Throttling extends Question {
-        private final ThrottlingOptions options = new ThrottlingOptions();
-
-        Throttling() {
-            super(
-                    "throttling",
-                    "Shows or changes throttling: its mode, its limits, and the quotas of accounts.");
-            options.addTo(spec());
-        }
-
-        @Override
-        String operation() {
-            return "ConfigureThrottling";
-        }
-
-        @Override
-        String body() {
-            return options.body();
-        }
-
-        @Override
-        String forPeople(String answer) {
-            return ThrottlingTable.of(answer);
         }
     }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * {@code stator admin restore-cluster}: brings an old cluster's tables and backups into this one.
+ * {@code stator admin restore-cluster}: brings an old cluster's tables into this one.
  */
 final class RestoreClusterCommand implements Callable<Integer> {
     private final PrintStream out;
@@ -46,7 +46,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
             text(
                             "--table",
                             "[ACCOUNT/]NAME",
-                            "Only this table and its backups. It can be repeated.")
+                            "Only this table. It can be repeated.")
                     .type(List.class)
                     .auxiliaryTypes(String.class)
                     .build();
@@ -80,7 +80,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
         spec.usageMessage()
                 .sortOptions(false)
                 .header(
-                        "Restores all tables and backups of a lost cluster from its archive, to one moment.",
+                        "Restores all tables of a lost cluster from its archive, to one moment.",
                         "")
                 .footer(
                         "",
@@ -212,9 +212,6 @@ final class RestoreClusterCommand implements Callable<Integer> {
     }
 
     private static String count(List<Entry> entries) {
-        long backups = entries.stream().filter(Entry::isBackup).count();
-        long tables = entries.size() - backups;
-        return "%d table%s and %d backup%s"
-                .formatted(tables, tables == 1 ? "" : "s", backups, backups == 1 ? "" : "s");
+        return "%d table%s".formatted(entries.size(), entries.size() == 1 ? "" : "s");
     }
 }

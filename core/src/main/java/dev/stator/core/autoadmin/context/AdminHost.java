@@ -1,7 +1,5 @@
 package dev.stator.core.autoadmin.context;
 
-import dev.stator.core.wire.ThrottlingMode;
-import dev.stator.core.wire.ThrottlingSetting;
 import java.util.concurrent.TimeUnit;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -35,14 +33,6 @@ public interface AdminHost {
 
     /** Called periodically with the list of nodes, which may be slightly out of date. */
     default void nodesKnown(NodeList nodes) {}
-
-    /** Returns the mode of the node's configuration, which applies unless the setting has one. */
-    default ThrottlingMode configuredThrottling() {
-        return ThrottlingMode.OFF;
-    }
-
-    /** Called periodically with the setting of throttling, which may be out of date. */
-    default void throttlingKnown(ThrottlingSetting setting) {}
 
     /** Called with the text of each cluster event, for the process's log. */
     default void happened(String event) {}

@@ -18,7 +18,7 @@ public interface OldArchivePort {
 
     record Failed(String reason) implements Survey {}
 
-    /** What can be restored, and what cannot: the tables, then the backups. */
+    /** What can be restored, and what cannot. */
     record Plan(Summary summary, List<Planned> entries) implements Survey {
         public Plan {
             entries = List.copyOf(entries);

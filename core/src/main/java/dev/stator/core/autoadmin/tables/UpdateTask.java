@@ -1,7 +1,5 @@
 package dev.stator.core.autoadmin.tables;
 
-import dev.stator.core.admission.ThrottlingTag;
-import dev.stator.model.error.ApiError;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
 import dev.stator.core.autoadmin.records.Commit;
@@ -61,11 +59,6 @@ final class UpdateTask extends TableTask {
                 TableChanges.apply(table, request.change(), context().wallMillis());
         if (wanted.equals(table)) {
             endUnchanged(context().descriptions().of(takesTime() ? updating(table) : table));
-            return;
-        }
-        Optional<ApiError> aboveQuota = aboveQuota(wanted);
-        if (aboveQuota.isPresent()) {
-            fail(aboveQuota.get());
             return;
         }
         List<Long> switches = switches(before, wanted);
@@ -136,16 +129,8 @@ final class UpdateTask extends TableTask {
         return table.withStatus(TableStatus.UPDATING);
     }
 
-    /** Routers throttle by one tag. */
-    @Override
-    boolean needsAnnouncement() {
-        return request.change() instanceof TableChange.Tags(var set, var removed)
-                && (set.containsKey(ThrottlingTag.KEY) || removed.contains(ThrottlingTag.KEY));
-    }
-
     /**
-     * Other tags and deletion protection concern only auto-admin, so they are in effect once
-     * committed.
+     * Tags and deletion protection concern only auto-admin, so they are in effect once committed.
      */
     @Override
     boolean takesEffectLater() {

@@ -1,6 +1,5 @@
 package dev.stator.core.node.replica;
 
-import java.util.List;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
@@ -506,20 +505,14 @@ public final class ReplicaStorage implements PartitionHost {
             own.answered(response);
             return;
         }
-        if (!(caller
-                instanceof
-                RemoteCaller(Address address, long callId, boolean hasDeadline, var _))) {
+        if (!(caller instanceof RemoteCaller(Address address, long callId, var _, var _))) {
             throw new IllegalArgumentException("not a caller of this replica");
         }
         if (response instanceof PartitionResponse.Written
                 || response instanceof PartitionResponse.Finished) {
             replica.indexes().tellProgress();
         }
-        PartitionResponse told =
-                !hasDeadline && response instanceof PartitionResponse.Written written
-                        ? written.withIndexes(List.of())
-                        : response;
-        shard.send(address, new Message.PartitionAnswer(callId, told));
+        shard.send(address, new Message.PartitionAnswer(callId, response));
     }
 
     @Override

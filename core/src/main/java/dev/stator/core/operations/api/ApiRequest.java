@@ -47,7 +47,6 @@ public sealed interface ApiRequest
                 ListScrubsRequest,
                 ListEventsRequest,
                 DescribeArchiveRequest,
-                ConfigureThrottlingRequest,
                 DrainNodeRequest,
                 RemoveNodeRequest,
                 ReplaceNodeRequest,

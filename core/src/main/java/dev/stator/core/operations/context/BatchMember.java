@@ -1,6 +1,5 @@
 package dev.stator.core.operations.context;
 
-import dev.stator.core.wire.Quotas;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
@@ -52,11 +51,6 @@ public final class BatchMember implements OperationContext {
     @Override
     public String accountId() {
         return batch.accountId();
-    }
-
-    @Override
-    public Quotas quotas() {
-        return batch.quotas();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.stator.core.operations.context;
 
-import dev.stator.core.wire.Quotas;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
@@ -32,9 +31,6 @@ public interface OperationContext {
 
     /** The account of the caller. */
     String accountId();
-
-    /** The quotas of that account. */
-    Quotas quotas();
 
     /** The name of the operation in the API reference. */
     String operationName();

@@ -35,11 +35,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Lists the tables and backups of an old archive, by the records of its system group, and says
+ * Lists the tables of an old archive, by the records of its system group, and says
  * which of them the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
  */
 public final class Inventory {
-    /** A plan has at most so many tables and backups. */
+    /** A plan has at most so many tables. */
     private static final int ENTRIES_MAX = 100_000;
 
     private final OldArchive.View view;
@@ -150,7 +150,7 @@ public final class Inventory {
         for (ArchivedItem item = items.next(); item != null; item = items.next()) {
             if (records.size() == ENTRIES_MAX) {
                 throw new NotInArchiveException(
-                        "the archive lists more than " + ENTRIES_MAX + " tables or backups");
+                        "the archive lists more than " + ENTRIES_MAX + " tables");
             }
             try {
                 records.add(decode.apply(StoredItem.parse(item.item().unsafeArray()).item()));
