@@ -187,7 +187,14 @@ class ConfigurationPageTest {
         List<String> ofTools = subcommands(text.toString(StandardCharsets.UTF_8));
         List<String> all =
                 new ArrayList<>(
-                        List.of("start", "node", "certificates", "verify", "help", "version"));
+                        List.of(
+                                "start",
+                                "node",
+                                "certificates",
+                                "recover",
+                                "verify",
+                                "help",
+                                "version"));
         all.addAll(ofTools);
         assertThat(subcommands(help())).containsExactlyInAnyOrderElementsOf(all);
         for (String launcher : List.of("../bin/programs", "../packaging/stator.cmd")) {

@@ -122,7 +122,7 @@ class ReleasedDirectoryTest {
         }
     }
 
-    private static void unpack(String archive, Path directory) throws IOException {
+    static void unpack(String archive, Path directory) throws IOException {
         try (InputStream bytes =
                         Objects.requireNonNull(
                                 ReleasedDirectoryTest.class.getResourceAsStream(archive));
@@ -140,7 +140,7 @@ class ReleasedDirectoryTest {
     }
 
     /** All items of the table, or of an index of that name, by their sort keys. */
-    private static List<Map<String, AttributeValue>> read(DynamoDbClient client, String index) {
+    static List<Map<String, AttributeValue>> read(DynamoDbClient client, String index) {
         List<Map<String, AttributeValue>> items = new ArrayList<>();
         ScanRequest.Builder scan = ScanRequest.builder().tableName(TABLE);
         client.scan(
@@ -179,7 +179,7 @@ class ReleasedDirectoryTest {
     }
 
     /** As it was written. */
-    private static Map<String, AttributeValue> item(int i) {
+    static Map<String, AttributeValue> item(int i) {
         Map<String, AttributeValue> item = new HashMap<>();
         item.put("p", AttributeValue.fromS("p" + i % 8));
         item.put("s", number(i));

@@ -124,7 +124,7 @@ public record LedgerRecord(
         return new AttributeValue.N(DecimalNumber.of(number));
     }
 
-    Item toItem() {
+    public Item toItem() {
         AttributesBuilder item = new AttributesBuilder(7);
         item.put(KEY, keyValue(key));
         item.put(ATTEMPT, value(attempt));

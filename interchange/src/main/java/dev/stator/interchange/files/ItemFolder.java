@@ -41,6 +41,7 @@ public final class ItemFolder {
                 DescribedTable chosen = choose(dumped, table, folder);
                 Set<Path> used = new HashSet<>(chosen.files());
                 used.add(chosen.source());
+                used.add(chosen.source().resolveSibling(ExportFolder.DATA));
                 noteUnused(folder, used, notes);
                 return chosen.files();
             }

@@ -16,7 +16,9 @@ enum ExitCode {
     DIRECTORY_UNREADABLE(5),
     NO_PERMISSION(6),
     NOT_IN_CLUSTER(7),
-    DISK_FULL(8);
+    DISK_FULL(8),
+    /** A recovery is done, and something is missing, stale or torn. */
+    INCOMPLETE(9);
 
     private final int number;
 

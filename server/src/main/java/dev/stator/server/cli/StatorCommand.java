@@ -37,6 +37,7 @@ final class StatorCommand {
                                 "node", subcommand(new NodeCommand(launcher, console).spec()))
                         .addSubcommand(
                                 "certificates", subcommand(new CertificatesCommand(console).spec()))
+                        .addSubcommand("recover", subcommand(new RecoverCommand(console).spec()))
                         .addSubcommand("verify", subcommand(new VerifyCommand(console).spec()))
                         .addSubcommand(
                                 "test-host",

@@ -28,6 +28,9 @@ final class Subcommands {
                             "Stored data, without a cluster",
                             List.of(
                                     new Entry(
+                                            "recover",
+                                            "Writes the tables of stopped nodes into another cluster or into files."),
+                                    new Entry(
                                             "verify",
                                             "Checks stored data, and says what is restorable."))),
                     new Group(

@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
 final class ZoneDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(ZoneDirectories.class);
 
+    private static final String RECOVERY_HINT =
+            ". Otherwise 'stator recover' reads the tables out of what is left";
+
     private final DataLocation data;
     private final Map<String, NodeFiles> files = new LinkedHashMap<>();
     private final Map<String, String> lost = new LinkedHashMap<>();
@@ -294,7 +297,8 @@ final class ZoneDirectories {
                     new StartFailure.DamagedDirectory(
                             root(),
                             "two of the three zones must be whole. Put these back as they were: "
-                                    + String.join("; ", all)));
+                                    + String.join("; ", all)
+                                    + RECOVERY_HINT));
         }
     }
 
@@ -311,7 +315,8 @@ final class ZoneDirectories {
                     new StartFailure.DamagedDirectory(
                             root(),
                             "zone %s had not got all data back when another zone was lost. Put that one back as it was"
-                                    .formatted(zone)));
+                                            .formatted(zone)
+                                    + RECOVERY_HINT));
         }
     }
 

@@ -147,7 +147,8 @@ final class DiskReplacement {
             LOG.error(
                     "node {} cannot be filled: the data directories of {} are lost as well, and the control plane has no quorum."
                             + " Do not empty those of {}: they may hold the last copies."
-                            + " Put one of the lost directories back as it was when its node last ran{}",
+                            + " Put one of the lost directories back as it was when its node last ran{}."
+                            + " If they are lost for good, 'stator recover' reads the tables out of the remaining ones",
                     config.name(),
                     empty,
                     told.keySet(),

@@ -12,6 +12,9 @@ import java.util.function.Consumer;
 final class QuorumLog {
     static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final String RECOVERY_HINT =
+            ". If their disks are lost for good, keep this directory: 'stator recover' reads its tables";
+
     private final String subject;
     private final Consumer<String> warn;
     private OptionalLong lostAtNanos = OptionalLong.empty();
@@ -39,7 +42,7 @@ final class QuorumLog {
         if (lostAtNanos.isEmpty() || nowNanos - warnedAtNanos >= REPEAT_NANOS) {
             lostAtNanos = OptionalLong.of(lostAtNanos.orElse(nowNanos));
             warnedAtNanos = nowNanos;
-            warn.accept("no quorum: " + detail);
+            warn.accept("no quorum: " + detail + RECOVERY_HINT);
         }
     }
 

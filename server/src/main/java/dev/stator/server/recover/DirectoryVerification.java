@@ -24,7 +24,7 @@ public final class DirectoryVerification {
             FoundTables tables = new FoundTables(nodes, progress);
             report.add(nodes, tables);
             for (FoundTable table : tables.all()) {
-                report.add(tables.read(table, _ -> {}, progress));
+                report.add(tables.read(table, (_, _) -> {}, progress));
             }
         }
         report.finish(report.hasDamage() ? "damaged; restorable are" : "sound; restorable are");

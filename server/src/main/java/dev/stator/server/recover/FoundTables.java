@@ -27,7 +27,7 @@ final class FoundTables {
         KnownGroups groups = new KnownGroups(nodes.all());
         SystemTables system = new SystemTables();
         TableItems items = new TableItems(groups.piecesOf(SystemItems.TABLE));
-        items.read(system::add, progress);
+        items.read((_, item) -> system.add(item), progress);
         findings.addAll(items.findings());
         Set<Long> named = new HashSet<>(List.of(SystemItems.TABLE));
         system.dropped().forEach(record -> addIds(record, named));

@@ -102,7 +102,7 @@ final class OpenTransactions {
             return;
         }
         TableItems records = new TableItems(ledger);
-        records.read(this::addRecord, progress);
+        records.read((_, item) -> addRecord(item), progress);
         boolean isLedgerExact =
                 !ledger.isEmpty()
                         && ledger.stream().allMatch(Piece::isExact)

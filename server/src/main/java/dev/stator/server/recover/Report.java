@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Prints what was found, and keeps the totals. */
 public final class Report {
@@ -14,7 +15,12 @@ public final class Report {
     private boolean hasLoss;
 
     /** What reading a table has found. */
-    record Section(FoundTable table, long items, List<Finding> findings) {}
+    record Section(FoundTable table, long items, List<Finding> findings) {
+        Section with(Finding more) {
+            return new Section(
+                    table, items, Stream.concat(findings.stream(), Stream.of(more)).toList());
+        }
+    }
 
     /**
      * @param out takes lines without control characters

@@ -2,10 +2,12 @@ package dev.stator.server.recover;
 
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.directory.NodeFiles;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +15,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The directories that a command was given. They belong to one cluster. */
 public final class StoppedNodes implements AutoCloseable {
@@ -97,6 +104,45 @@ public final class StoppedNodes implements AutoCloseable {
             }
             node.compareRunsWith(other);
             other.compareRunsWith(node);
+        }
+    }
+
+    /** Returns a short text that changes when a node runs in one of the directories. */
+    String fingerprint() throws IOException {
+        SortedSet<String> files = new TreeSet<>();
+        for (StoppedNode node : nodes) {
+            Path root = node.path().toRealPath();
+            List<Path> read = new ArrayList<>(List.of(root.resolve(NodeFiles.WAL_DIRECTORY)));
+            node.stores().forEach(store -> read.add(root.resolve(store.path().getFileName())));
+            for (Path directory : read.stream().filter(Files::isDirectory).toList()) {
+                try (Stream<Path> entries = Files.list(directory)) {
+                    for (Path file : entries.filter(Files::exists).toList()) {
+                        files.add(
+                                file
+                                        + " "
+                                        + Files.size(file)
+                                        + " "
+                                        + Files.getLastModifiedTime(file));
+                    }
+                }
+            }
+        }
+        byte[] text = String.join("\n", files).getBytes(StandardCharsets.UTF_8);
+        return UUID.nameUUIDFromBytes(text).toString().substring(0, 13).replace("-", "");
+    }
+
+    /** Refuses a folder within the given directories, since nothing may change there. */
+    static void checkOutside(Path folder, List<Path> given) throws IOException {
+        Path existing = folder.toAbsolutePath();
+        while (!Files.exists(existing)) {
+            existing = Objects.requireNonNull(existing.getParent());
+        }
+        for (Path directory : given) {
+            if (existing.toRealPath().startsWith(directory.toRealPath())) {
+                throw new ConfigException(
+                        "%s would be written in the data directory %s; give an --output elsewhere"
+                                .formatted(folder, directory));
+            }
         }
     }
 

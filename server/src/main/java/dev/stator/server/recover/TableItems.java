@@ -8,6 +8,7 @@ import dev.stator.storage.store.ReadOnlyStore;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** Reads all items of a table in the order of their keys, and tells what they may lack. */
 final class TableItems {
@@ -17,9 +18,9 @@ final class TableItems {
     private long count;
     private long newestMicros;
 
-    /** Takes the items. */
+    /** Takes the items, each with its key in the store. */
     interface Receiver {
-        void take(Item item) throws IOException;
+        void take(byte[] key, Item item) throws IOException;
     }
 
     /**
@@ -41,18 +42,18 @@ final class TableItems {
             for (var next = reader.next(); next.isPresent(); next = reader.next()) {
                 Page page = next.get();
                 committed.changesOf(page.keys()).forEach(page::apply);
-                for (StoreValue value : page.rows().values()) {
-                    take(value, receiver);
+                for (Map.Entry<byte[], StoreValue> row : page.rows().entrySet()) {
+                    take(row.getKey(), row.getValue(), receiver);
                 }
                 progress.now(Coverage.shareBelow(page.keys().to(), piece.tableId()), count);
             }
         }
     }
 
-    private void take(StoreValue value, Receiver receiver) throws IOException {
+    private void take(byte[] key, StoreValue value, Receiver receiver) throws IOException {
         try {
             StoredItem stored = StoredItem.parse(value);
-            receiver.take(stored.item());
+            receiver.take(key, stored.item());
             newestMicros = Math.max(newestMicros, stored.timestampMicros());
             count++;
         } catch (MalformedEncodingException e) {

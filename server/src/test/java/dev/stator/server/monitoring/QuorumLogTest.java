@@ -19,7 +19,10 @@ class QuorumLogTest {
                     List.of(second < 50 ? "c" : "b"),
                     TimeUnit.SECONDS.toNanos(second));
         }
-        assertThat(warnings).containsExactly("no quorum: at 10", "no quorum: at 70");
+        assertThat(warnings)
+                .allMatch(warning -> warning.contains("'stator recover'"))
+                .map(warning -> warning.substring(0, warning.indexOf('.')))
+                .containsExactly("no quorum: at 10", "no quorum: at 70");
         assertThat(log.held(TimeUnit.SECONDS.toNanos(100)))
                 .contains(
                         "has a quorum of the control plane again, after 90 s without; it did not hear b, c");

@@ -57,6 +57,10 @@ final class ImportCommand implements Callable<Integer> {
                     .build();
     private final OptionSpec sortKey =
             text("--sort-key", "NAME[:TYPE]", "With --key: the sort key of the new table.").build();
+    private final OptionSpec create =
+            flag(
+                    "--create",
+                    "Create the table with its indexes and settings, from a folder of 'stator recover'.");
     private final OptionSpec types =
             texts(
                             "--types",
@@ -154,7 +158,17 @@ final class ImportCommand implements Callable<Integer> {
 
     CommandSpec spec() {
         spec.mixinStandardHelpOptions(true).addPositional(files);
-        List.of(table, key, sortKey, types, columns, separator, decimalComma, strict, noQuotes)
+        List.of(
+                        table,
+                        key,
+                        sortKey,
+                        create,
+                        types,
+                        columns,
+                        separator,
+                        decimalComma,
+                        strict,
+                        noQuotes)
                 .forEach(spec::addOption);
         List.of(format, encoding, rate, badRows, state, restart, connections)
                 .forEach(spec::addOption);
@@ -184,7 +198,9 @@ final class ImportCommand implements Callable<Integer> {
             result = new Import(plan, line).run();
         }
         out.println(summary(result, plan));
-        return result.bad() == 0 ? ToolsCommand.OK : ToolsCommand.FAILED;
+        return (result.bad() == 0 && result.refusedSettings().isEmpty())
+                ? ToolsCommand.OK
+                : ToolsCommand.FAILED;
     }
 
     private static String summary(Import.Result result, ImportPlan plan) {
@@ -206,6 +222,9 @@ final class ImportCommand implements Callable<Integer> {
         } else if (!result.knowsAllKeys()) {
             line.append("; not all keys were compared, so rows may have replaced others");
         }
+        if (!result.refusedSettings().isEmpty()) {
+            line.append("; not set: ").append(String.join(", ", result.refusedSettings()));
+        }
         return line.toString();
     }
 
@@ -225,16 +244,22 @@ final class ImportCommand implements Callable<Integer> {
         String name = table.getValue();
         List<Path> paths = files.getValue();
         Path noted = state.getValue();
+        boolean creates = create.getValue();
+        if (creates && key.getValue() != null) {
+            throw wrong("give --create or --key, not both");
+        }
         return new ImportPlan(
                 paths,
                 name,
                 newKey(),
+                creates,
                 reading(),
                 new ImportPlan.Destination(
                         server.endpoint(), server.credentials(), server.authorities(), lanes),
                 new ImportPlan.Course(
                         units == null ? Double.POSITIVE_INFINITY : units,
                         noted == null ? stateFile(name, paths) : noted,
+                        creates && noted != null,
                         restart.getValue(),
                         badRows.getValue()));
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -48,6 +49,7 @@ public final class Import {
      * @param replaced rows whose key a later row has
      * @param knowsAllKeys false if more rows may have been replaced unnoticed
      * @param writeUnits what it has cost at least, without indexes
+     * @param refusedSettings those of a created table that the server has not taken
      */
     public record Result(
             long records,
@@ -55,7 +57,8 @@ public final class Import {
             boolean knowsAllKeys,
             long deletes,
             long bad,
-            long writeUnits) {
+            long writeUnits,
+            List<String> refusedSettings) {
         /** The rows that are items of the table. */
         public long stored() {
             return records - replaced - deletes - bad;
@@ -64,6 +67,8 @@ public final class Import {
 
     /** Runs it. */
     public Result run() throws IOException, InterruptedException, TransferException {
+        Optional<DumpedTable> dumped =
+                plan.creates() ? Optional.of(DumpedTable.of(plan, progress)) : Optional.empty();
         List<Path> files = files();
         ImportPlan.Course course = plan.course();
         ImportState state = new ImportState(course.state(), files);
@@ -82,16 +87,30 @@ public final class Import {
                                 progress::bad);
                 ClientLoop loop = new ClientLoop(plan.destination().authorities())) {
             Ledger ledger = new Ledger(roomBytes(), badRows, before, progress::note);
-            write(files, loop, ledger, state);
-            state.delete();
+            ImportPlan.Destination to = plan.destination();
+            Server server = new Server(loop, to.endpoint(), to.credentials());
+            Target target =
+                    dumped.isPresent() ? create(dumped.get(), server, state) : target(server);
+            write(files, server, target, ledger, state);
             Totals totals = ledger.totals();
+            List<String> refused = List.of();
+            if (dumped.isPresent()) {
+                state.write(totals);
+                try (PatientClient client = server.client()) {
+                    refused = dumped.get().complete(client);
+                }
+            }
+            if (!course.keepsState() && refused.isEmpty()) {
+                state.delete();
+            }
             return new Result(
                     totals.records(),
                     totals.replaced(),
                     ledger.knowsAllKeys(),
                     totals.deletes(),
                     totals.bad(),
-                    totals.writeUnits());
+                    totals.writeUnits(),
+                    refused);
         }
     }
 
@@ -125,11 +144,9 @@ public final class Import {
         return (int) Math.min(ROOM_BYTES_MAX, Runtime.getRuntime().maxMemory() / 16);
     }
 
-    private void write(List<Path> files, ClientLoop loop, Ledger ledger, ImportState state)
+    private void write(
+            List<Path> files, Server server, Target target, Ledger ledger, ImportState state)
             throws IOException, InterruptedException, TransferException {
-        ImportPlan.Destination to = plan.destination();
-        Server server = new Server(loop, to.endpoint(), to.credentials());
-        Target target = target(server);
         long totalBytes = 0;
         for (Path file : files) {
             totalBytes += Files.size(file);
@@ -227,6 +244,48 @@ public final class Import {
             toMake.make();
         } else if (toMake != null && totals.bad() == totals.records()) {
             progress.note("made no table " + plan.table() + ", as no row fits it");
+        }
+    }
+
+    /** The state is noted before the table is created. It shows later runs that it is theirs. */
+    private Target create(DumpedTable dumped, Server server, ImportState state)
+            throws IOException, InterruptedException, TransferException {
+        Optional<Totals> before = state.read();
+        boolean exists = exists(server);
+        if (exists && before.isEmpty()) {
+            throw new TransferException(
+                    "the table %s exists, and stays as it is; --create needs a new one"
+                            .formatted(plan.table()));
+        }
+        if (!exists && !plan.course().restart() && before.orElse(Totals.NONE).records() > 0) {
+            state.delete();
+            throw new TransferException(
+                    "the table %s, which an earlier run has loaded, is gone; the next run begins anew"
+                            .formatted(plan.table()));
+        }
+        if (!exists) {
+            state.write(Totals.NONE);
+        }
+        try {
+            return new Target(
+                    NewTable.make(plan.table(), dumped.createRequest(), server, progress), null);
+        } catch (TransferException e) {
+            if (!exists && !exists(server)) {
+                state.delete();
+            }
+            throw e;
+        }
+    }
+
+    private boolean exists(Server server) throws InterruptedException, TransferException {
+        try (PatientClient client = server.client()) {
+            var _ = known(client);
+            return true;
+        } catch (RefusedException e) {
+            if (!e.errorType().equals("ResourceNotFoundException")) {
+                throw e.asFailure("table " + plan.table());
+            }
+            return false;
         }
     }
 

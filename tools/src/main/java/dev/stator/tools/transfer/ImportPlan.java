@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param files files, and folders of files
  * @param key makes the table, if it is not there; null if it must be
+ * @param creates whether the table is created as its folder defines it, see {@link DumpedTable}
  */
 public record ImportPlan(
         List<Path> files,
         String table,
         @Nullable KeySchema key,
+        boolean creates,
         Reading reading,
         Destination destination,
         Course course) {
@@ -51,9 +53,14 @@ public record ImportPlan(
      *
      * @param unitsPerSecond write units at most; infinite for as many as the server takes
      * @param state where to note how far it has come
+     * @param keepsState whether that note outlasts the import
      * @param restart begins anew, whatever is noted
      * @param badRows takes the records that are refused, as they are; null to only tell of them
      */
     public record Course(
-            double unitsPerSecond, Path state, boolean restart, @Nullable Path badRows) {}
+            double unitsPerSecond,
+            Path state,
+            boolean keepsState,
+            boolean restart,
+            @Nullable Path badRows) {}
 }

@@ -39,22 +39,28 @@ final class NewTable {
         if (isMade) {
             return;
         }
-        try (PatientClient client = server.client()) {
-            create(client);
-            TableKeys made = describe(client);
-            while (!made.isActive()) {
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                made = describe(client);
-            }
-            made.checkKey(key);
-        } catch (RefusedException e) {
-            throw e.asFailure("table " + name);
-        }
+        make(name, request(name, key), server, progress).checkKey(key);
         isMade = true;
     }
 
+    /** Sends a CreateTable request, and waits until the table can be used. */
+    static TableKeys make(String name, byte[] request, Server server, TransferProgress progress)
+            throws TransferException, InterruptedException {
+        try (PatientClient client = server.client()) {
+            create(name, request, client, progress);
+            TableKeys made = describe(name, client);
+            while (!made.isActive()) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                made = describe(name, client);
+            }
+            return made;
+        } catch (RefusedException e) {
+            throw e.asFailure("table " + name);
+        }
+    }
+
     /** DescribeTable is eventually consistent: it may not find a table that was just created. */
-    private TableKeys describe(PatientClient client)
+    private static TableKeys describe(String name, PatientClient client)
             throws RefusedException, TransferException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(MISSING_SECONDS_MAX);
         while (true) {
@@ -70,10 +76,11 @@ final class NewTable {
         }
     }
 
-    private void create(PatientClient client)
+    private static void create(
+            String name, byte[] request, PatientClient client, TransferProgress progress)
             throws RefusedException, TransferException, InterruptedException {
         try {
-            client.call("CreateTable", request(name, key));
+            client.call("CreateTable", request);
             progress.note("made the table " + name);
         } catch (RefusedException e) {
             // Another import may have made it meanwhile.

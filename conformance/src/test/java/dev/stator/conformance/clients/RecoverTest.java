@@ -1,0 +1,162 @@
+package dev.stator.conformance.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.recover.DirectoryVerification;
+import dev.stator.server.recover.Progress;
+import dev.stator.server.recover.Recovery;
+import dev.stator.server.recover.Report;
+import dev.stator.server.recover.TargetCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+
+/**
+ * Recovers the directories of {@link ReleasedDirectoryTest}: half of their items are in the WAL
+ * alone.
+ */
+class RecoverTest {
+    private static final Progress SILENT = new Progress(_ -> {});
+
+    @TempDir private Path root;
+    private final List<String> lines = new ArrayList<>();
+
+    private Path unpacked(String format) throws IOException {
+        ReleasedDirectoryTest.unpack("/released/" + format + ".zip", root.resolve(format));
+        return root.resolve(format);
+    }
+
+    private boolean recover(
+            List<Path> directories, Optional<Path> output, Optional<TargetCluster> target)
+            throws Exception {
+        Recovery.Plan plan =
+                new Recovery.Plan(directories, List.of(), List.of(), output, root, target);
+        return new Recovery(plan, new Report(lines::add), SILENT).run();
+    }
+
+    private static List<String> filesOf(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.map(Path::toFile)
+                    .map(it -> it + " " + it.length() + " " + it.lastModified())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "2", "3", "4", "5", "6", "7", "8"})
+    void twoZonesOfEachReleaseHaveEveryItemAndStayAsTheyAre(String level) throws Exception {
+        Path old = unpacked("format-" + level);
+        List<String> before = filesOf(old);
+        Path output = root.resolve("output");
+        recover(
+                List.of(old.resolve("zone-a"), old.resolve("zone-c")),
+                Optional.of(output),
+                Optional.empty());
+
+        assertThat(lines.getLast())
+                .isEqualTo("recovered 1 table with 40 items: every acknowledged write is there");
+        assertThat(output.resolve("123456789012/released/schema.json"))
+                .content()
+                .contains("by-local", "by-global");
+        assertThat(filesOf(old)).isEqualTo(before);
+    }
+
+    @Test
+    void oneZoneBringsItemsAndSettingsIntoAnotherClusterAndOverwritesNothing() throws Exception {
+        Path zone = unpacked("format-8-1df0cc7d").resolve("zone-b");
+        try (Stator stator = Stator.start(root.resolve("new"));
+                DynamoDbClient client = stator.client()) {
+            Optional<TargetCluster> target =
+                    Optional.of(
+                            new TargetCluster(
+                                    tools(),
+                                    List.of("--endpoint=" + stator.endpoint()),
+                                    List.of(),
+                                    false));
+            assertThat(recover(List.of(zone), Optional.empty(), target)).as("%s", lines).isTrue();
+
+            assertThat(lines.getLast()).endsWith("other nodes may have later writes");
+            assertThat(root.toFile().list()).noneMatch(name -> name.startsWith("stator-recover"));
+            List<Map<String, AttributeValue>> written =
+                    IntStream.range(0, 40).mapToObj(ReleasedDirectoryTest::item).toList();
+            assertThat(ReleasedDirectoryTest.read(client, "")).isEqualTo(written);
+            assertThat(ReleasedDirectoryTest.read(client, "by-local")).isEqualTo(written);
+            assertThat(ReleasedDirectoryTest.read(client, "by-global")).hasSize(30);
+            TableDescription table = client.describeTable(it -> it.tableName("released")).table();
+            assertThat(table.streamSpecification().streamEnabled()).isTrue();
+            assertThat(
+                            client.describeTimeToLive(it -> it.tableName("released"))
+                                    .timeToLiveDescription()
+                                    .attributeName())
+                    .isEqualTo("expires");
+            assertThat(client.listTagsOfResource(it -> it.resourceArn(table.tableArn())).tags())
+                    .hasSize(1);
+
+            assertThat(recover(List.of(zone), Optional.empty(), target)).isFalse();
+            assertThat(lines.getLast()).contains("the table released exists, and stays as it is");
+            assertThatThrownBy(
+                            () -> recover(List.of(root.resolve("new")), Optional.empty(), target))
+                    .isInstanceOfSatisfying(
+                            StartException.class,
+                            e ->
+                                    assertThat(e.failure())
+                                            .isInstanceOf(StartFailure.DirectoryInUse.class));
+        }
+    }
+
+    private static List<String> tools() {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty(
+                        "surefire.test.class.path", System.getProperty("java.class.path")),
+                "dev.stator.tools.cli.Main");
+    }
+
+    @Test
+    void wrongPlacesAreRefused() throws Exception {
+        Path one = unpacked("format-7");
+        Path other = unpacked("format-8");
+        Optional<Path> output = Optional.of(root.resolve("output"));
+        assertThatThrownBy(() -> recover(List.of(one, other), output, Optional.empty()))
+                .hasMessageContaining("are of different clusters");
+        assertThatThrownBy(() -> recover(List.of(root), output, Optional.empty()))
+                .hasMessageContaining("is no data directory");
+        assertThatThrownBy(() ->
+                        recover(List.of(one), Optional.of(one.resolve("out")), Optional.empty()))
+                .hasMessageContaining("would be written in the data directory");
+    }
+
+    @Test
+    void verifyNamesALostStoreAndWhatIsStillRestorable() throws Exception {
+        Path old = unpacked("format-8");
+        assertThat(DirectoryVerification.run(List.of(old), new Report(lines::add), SILENT))
+                .isTrue();
+
+        Files.writeString(old.resolve("zone-b/store/CURRENT"), "nothing");
+        assertThat(DirectoryVerification.run(List.of(old), new Report(lines::add), SILENT))
+                .isFalse();
+        assertThat(lines).anyMatch(line -> line.startsWith("  damaged: store: "));
+        assertThat(lines.getLast())
+                .isEqualTo(
+                        "damaged; restorable are 1 table with 40 items: every acknowledged write is there");
+    }
+}

@@ -1,0 +1,212 @@
+package dev.stator.server.cli;
+
+import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.CredentialsFile;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import dev.stator.server.launch.StartFailures;
+import dev.stator.server.recover.Progress;
+import dev.stator.server.recover.Recovery;
+import dev.stator.server.recover.Report;
+import dev.stator.server.recover.TargetCluster;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/**
+ * {@code stator recover}: writes the tables of stopped nodes into another cluster or into files.
+ */
+final class RecoverCommand implements Callable<Integer> {
+    /** The launchers set it to themselves. */
+    private static final String PROGRAM_PROPERTY = "stator.program";
+
+    private static final Pattern ENDPOINT = Pattern.compile("https?://[^\\s/]+(/\\S*)?");
+
+    private final Console console;
+
+    private final PositionalParamSpec directories =
+            PositionalParamSpec.builder()
+                    .type(List.class)
+                    .auxiliaryTypes(Path.class)
+                    .arity("1..*")
+                    .required(true)
+                    .paramLabel("DIR")
+                    .description(
+                            "The data directory of a stopped node or of 'stator start'. Give all that"
+                                    + " are left, damaged ones too.")
+                    .build();
+
+    private final OptionSpec endpoint =
+            option(
+                            "--endpoint",
+                            "URL",
+                            "Create the tables in this cluster, which must not have them.")
+                    .build();
+    private final OptionSpec output =
+            option("--output", "FOLDER", "Write each table to FOLDER/ACCOUNT/TABLE.")
+                    .type(Path.class)
+                    .build();
+    private final OptionSpec accounts =
+            list("--account", "ID", "Only the tables of these accounts.");
+    private final OptionSpec tables = list("--table", "NAME", "Only the tables of these names.");
+    private final OptionSpec credentials =
+            option(
+                            "--credentials",
+                            "FILE",
+                            "A credentials file of the new cluster, with a key for each account.")
+                    .type(Path.class)
+                    .build();
+    private final OptionSpec profile =
+            option("--profile", "NAME", "Sign with this profile of the AWS tools; for one account.")
+                    .build();
+
+    /** The flags that 'stator import' gets as they are. */
+    private final List<OptionSpec> passedOn =
+            List.of(
+                    endpoint,
+                    profile,
+                    option("--region", "NAME", "The region to sign for.").build(),
+                    option("--ca-bundle", "FILE", "Trust these certificates (PEM) with https.")
+                            .build());
+
+    RecoverCommand(Console console) {
+        this.console = console;
+    }
+
+    private static OptionSpec.Builder option(String name, String label, String description) {
+        return OptionSpec.builder(name)
+                .type(String.class)
+                .paramLabel(label)
+                .description(description);
+    }
+
+    private static OptionSpec list(String name, String label, String description) {
+        return option(name, label, description)
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .splitRegex(",")
+                .arity("1")
+                .build();
+    }
+
+    CommandSpec spec() {
+        CommandSpec spec =
+                SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this))
+                        .name("recover")
+                        .addPositional(directories);
+        List.of(output, accounts, tables, credentials).forEach(spec::addOption);
+        passedOn.forEach(spec::addOption);
+        spec.usageMessage()
+                .header(
+                        "Writes the tables of stopped nodes into another cluster or into files.",
+                        "")
+                .description(
+                        "For a cluster that has lost its quorum for good. It takes each partition from the"
+                                + " replica that is furthest, fills damaged ranges from the others, and lists"
+                                + " what may be missing, stale or torn. It changes nothing in the directories."
+                                + " After an interruption the same command goes on.")
+                .footer(
+                        "",
+                        "Examples:",
+                        "  stator recover /var/lib/stator --endpoint http://10.0.1.1:8000",
+                        "  stator recover /mnt/alpha /mnt/beta --output recovered",
+                        "",
+                        "Exit codes: 0 done, 9 done but something is missing, stale or torn, 1 not done, 2 wrong flags,",
+                        "4 a node runs in a directory, 5 a later version has written it, 6 no permission.",
+                        "");
+        return spec;
+    }
+
+    @Override
+    public Integer call() throws StartException {
+        Report report = new Report(console.out()::println);
+        String problem = "not all tables are in the cluster";
+        try {
+            if (new Recovery(plan(), report, new Progress(console::note)).run()) {
+                return (report.hasLoss() ? ExitCode.INCOMPLETE : ExitCode.OK).number();
+            }
+        } catch (AccessDeniedException e) {
+            throw new StartException(new StartFailure.NoPermission(Path.of(e.getFile())));
+        } catch (IOException e) {
+            problem = StartFailures.describe(e);
+        } catch (InterruptedException e) {
+            problem = "interrupted";
+        }
+        return console.fail(ExitCode.FAILED, problem + "; the same command goes on from here")
+                .number();
+    }
+
+    private Recovery.Plan plan() {
+        Optional<Path> folder = Optional.ofNullable(output.getValue());
+        String url = endpoint.getValue();
+        if (url == null && folder.isEmpty()) {
+            throw new ConfigException("give --endpoint URL, --output FOLDER, or both");
+        }
+        if (url != null && !ENDPOINT.matcher(url).matches()) {
+            throw new ConfigException(
+                    "an endpoint is a URL like http://127.0.0.1:8000, not " + url);
+        }
+        List<String> flags = new ArrayList<>();
+        for (OptionSpec option : passedOn) {
+            if (option.getValue() != null) {
+                flags.add(option.longestName() + "=" + option.getValue());
+            }
+        }
+        Optional<Path> keys = Optional.ofNullable(credentials.getValue());
+        if (url == null && (!flags.isEmpty() || keys.isPresent())) {
+            throw new ConfigException(
+                    "--credentials, --profile, --region and --ca-bundle go with --endpoint");
+        }
+        if (keys.isPresent() && profile.getValue() != null) {
+            throw new ConfigException("give --credentials or --profile, not both");
+        }
+        boolean hasOwnKey =
+                profile.getValue() != null
+                        || Stream.of("AWS_ACCESS_KEY_ID", "AWS_PROFILE")
+                                .anyMatch(
+                                        name -> !System.getenv().getOrDefault(name, "").isEmpty());
+        return new Recovery.Plan(
+                directories.getValue(),
+                Objects.requireNonNullElse(accounts.getValue(), List.of()),
+                Objects.requireNonNullElse(tables.getValue(), List.of()),
+                folder,
+                Path.of(""),
+                Optional.ofNullable(url)
+                        .map(_ ->
+                                new TargetCluster(
+                                        tools(),
+                                        flags,
+                                        keys.map(CredentialsFile::read).orElse(List.of()),
+                                        hasOwnKey)));
+    }
+
+    /** Without a launcher, the program of the tools lies beside this one. */
+    private static List<String> tools() {
+        String launcher = System.getProperty(PROGRAM_PROPERTY);
+        if (launcher != null) {
+            return List.of(launcher);
+        }
+        Path jar =
+                Path.of(System.getProperty("java.class.path")).resolveSibling("stator-tools.jar");
+        if (!Files.isRegularFile(jar)) {
+            throw new ConfigException("--endpoint needs " + jar + "; or use the command 'stator'");
+        }
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-jar",
+                jar.toString());
+    }
+}

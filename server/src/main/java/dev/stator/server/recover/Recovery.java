@@ -1,0 +1,180 @@
+package dev.stator.server.recover;
+
+import dev.stator.interchange.Shown;
+import dev.stator.server.config.ConfigException;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.recover.Finding.Kind;
+import dev.stator.storage.disk.FileDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Writes the tables of stopped nodes into files, one table after the other. Where there is a target
+ * cluster, each table is imported from its files before the next is written.
+ *
+ * <p>A run that goes on reads all tables again, so its report is complete. It writes and imports
+ * only what is not done.
+ */
+public final class Recovery {
+    /** After so many failed imports in a row, the fault is taken to be the cluster's. */
+    private static final int FAILURES_IN_A_ROW_MAX = 3;
+
+    private final Plan plan;
+    private final Report report;
+    private final Progress progress;
+    private Map<String, Map<String, String>> keys = Map.of();
+    private int failuresInARow;
+    private boolean hasFailed;
+    private boolean keepsFiles;
+
+    /**
+     * What to recover, and where to.
+     *
+     * @param accounts those to recover; all if it is empty
+     * @param tables the same for the names of tables
+     * @param output the folder that keeps the files
+     * @param scratch where the files are until their import if there is no output
+     */
+    public record Plan(
+            List<Path> directories,
+            List<String> accounts,
+            List<String> tables,
+            Optional<Path> output,
+            Path scratch,
+            Optional<TargetCluster> target) {}
+
+    public Recovery(Plan plan, Report report, Progress progress) {
+        this.plan = plan;
+        this.report = report;
+        this.progress = progress;
+    }
+
+    /** Returns false if an import has failed. */
+    public boolean run() throws StartException, IOException, InterruptedException {
+        try (StoppedNodes nodes = StoppedNodes.open(plan.directories(), progress)) {
+            String fingerprint = nodes.fingerprint();
+            Path path =
+                    plan.output().orElse(plan.scratch().resolve("stator-recover-" + fingerprint));
+            StoppedNodes.checkOutside(path, plan.directories());
+            FoundTables found = new FoundTables(nodes, progress);
+            List<FoundTable> chosen = choose(found.all());
+            Set<String> accounts = new TreeSet<>();
+            chosen.stream()
+                    .filter(it -> it.record().isPresent())
+                    .forEach(it -> accounts.add(it.account()));
+            keys = plan.target().map(target -> target.keysOf(accounts)).orElse(Map.of());
+            try (OutputFolder folder = OutputFolder.open(path, fingerprint)) {
+                report.add(nodes, found);
+                for (FoundTable table : chosen) {
+                    report.add(recover(table, found, folder));
+                    if (failuresInARow == FAILURES_IN_A_ROW_MAX) {
+                        break;
+                    }
+                }
+            }
+            if (hasFailed) {
+                return false;
+            }
+            if (plan.output().isEmpty() && !keepsFiles) {
+                OutputFolder.delete(path);
+            }
+            report.finish("recovered");
+            return true;
+        }
+    }
+
+    private List<FoundTable> choose(List<FoundTable> all) {
+        List<FoundTable> chosen =
+                all.stream()
+                        .filter(it ->
+                                plan.accounts().isEmpty() || plan.accounts().contains(it.account()))
+                        .filter(it -> plan.tables().isEmpty() || plan.tables().contains(it.name()))
+                        .toList();
+        List<String> unknown = new ArrayList<>(plan.accounts());
+        unknown.addAll(plan.tables());
+        chosen.forEach(table -> unknown.removeAll(List.of(table.account(), table.name())));
+        if (!unknown.isEmpty()) {
+            throw new ConfigException(
+                    "no table matches %s; the directories have %s"
+                            .formatted(
+                                    Shown.names(unknown),
+                                    all.isEmpty()
+                                            ? "none"
+                                            : Shown.names(
+                                                    all.stream()
+                                                            .map(FoundTable::toString)
+                                                            .toList())));
+        }
+        return chosen;
+    }
+
+    private Report.Section recover(FoundTable table, FoundTables found, OutputFolder folder)
+            throws IOException, InterruptedException {
+        if (plan.target().isEmpty()) {
+            return write(table, found, folder);
+        }
+        if (table.record().isEmpty()) {
+            keepsFiles = true;
+            return write(table, found, folder)
+                    .with(
+                            new Finding(
+                                    Kind.NOTE,
+                                    "it is not imported; its items are in "
+                                            + folder.pathOf(table)));
+        }
+        TargetCluster target = plan.target().get();
+        Path notes =
+                Files.createDirectories(folder.path().resolve(".imports-" + target.fingerprint()));
+        Path done = notes.resolve(table.id().value() + ".done");
+        if (Files.exists(done)) {
+            return found.read(table, (_, _) -> {}, progress)
+                    .with(new Finding(Kind.NOTE, "an earlier run has imported it"));
+        }
+        Report.Section section = write(table, found, folder);
+        Optional<String> failure = load(table, folder, target, notes);
+        failuresInARow = failure.isPresent() ? failuresInARow + 1 : 0;
+        if (failure.isPresent()) {
+            hasFailed = true;
+            String text =
+                    "its import from %s has failed: %s"
+                            .formatted(folder.pathOf(table), failure.get());
+            return section.with(new Finding(Kind.MISSING, text));
+        }
+        if (plan.output().isEmpty()) {
+            Files.write(done, new byte[0]);
+            FileDisk.syncDirectory(notes);
+            OutputFolder.delete(folder.pathOf(table));
+        }
+        return section;
+    }
+
+    private Report.Section write(FoundTable table, FoundTables found, OutputFolder folder)
+            throws IOException {
+        try (TableFolder files = folder.begin(table, TableFolder.FILE_BYTES)) {
+            Report.Section section = found.read(table, files, progress);
+            files.finish();
+            return section;
+        }
+    }
+
+    private Optional<String> load(
+            FoundTable table, OutputFolder folder, TargetCluster target, Path notes)
+            throws IOException, InterruptedException {
+        progress.note("importing " + table);
+        return target.runImport(
+                List.of(
+                        "--create",
+                        "--table=" + table.name(),
+                        "--state=" + notes.resolve(table.id().value() + ".state"),
+                        folder.pathOf(table).toAbsolutePath().toString()),
+                keys.getOrDefault(table.account(), Map.of()),
+                progress);
+    }
+}

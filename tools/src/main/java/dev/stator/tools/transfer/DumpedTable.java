@@ -1,0 +1,250 @@
+package dev.stator.tools.transfer;
+
+import dev.stator.interchange.Shown;
+import dev.stator.interchange.files.DescribedTable;
+import dev.stator.interchange.json.Documents;
+import dev.stator.interchange.json.JsonWriter;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * Creates a table as the {@code schema.json} of a recovered folder defines it.
+ *
+ * <p>The table is loaded on demand and without global indexes. All that could slow the load, refuse
+ * an item or delete one is set afterwards. So is the stream, which gets no record of the load.
+ */
+final class DumpedTable {
+    private static final long POLL_MILLIS = 200;
+    private static final String GLOBAL_INDEXES = "GlobalSecondaryIndexes";
+    private static final String DEFINITIONS = "AttributeDefinitions";
+    private static final String PROVISIONED = "PROVISIONED";
+
+    private final String name;
+    private final AttributeValue.M wanted;
+    private final TransferProgress progress;
+    private final List<String> refused = new ArrayList<>();
+
+    /** A call that changes one setting, unless the table's description shows it. */
+    private record Step(
+            String setting, String operation, AttributesBuilder request, Check isDone) {}
+
+    private interface Check {
+        boolean of(@Nullable AttributeValue description)
+                throws RefusedException, TransferException, InterruptedException;
+    }
+
+    private DumpedTable(String name, AttributeValue.M wanted, TransferProgress progress) {
+        this.name = name;
+        this.wanted = wanted;
+        this.progress = progress;
+    }
+
+    /** Reads the definition in the folder of one table. */
+    static DumpedTable of(ImportPlan plan, TransferProgress progress)
+            throws IOException, TransferException {
+        Path folder = plan.files().getFirst();
+        List<DescribedTable> found =
+                plan.files().size() == 1 && Files.isDirectory(folder)
+                        ? DescribedTable.in(folder)
+                        : List.of();
+        // The description in a dynamodump has no such member.
+        if (found.size() != 1
+                || Documents.text(found.getFirst().definition(), "BillingMode").isEmpty()) {
+            throw new TransferException(
+                    "--create takes the folder of one table that 'stator recover' has written;"
+                            + " for other files, --key creates the table");
+        }
+        return new DumpedTable(plan.table(), found.getFirst().definition(), progress);
+    }
+
+    /** Returns the request that creates the table for the load. */
+    byte[] createRequest() {
+        List<AttributeValue> keyed =
+                new ArrayList<>(Documents.elements(wanted, "LocalSecondaryIndexes"));
+        keyed.add(wanted);
+        AttributesBuilder request =
+                members("KeySchema", "LocalSecondaryIndexes", "TableClass", "SSESpecification");
+        request.put(DEFINITIONS, definitionsOf(keyed));
+        request.put("BillingMode", new AttributeValue.S("PAY_PER_REQUEST"));
+        return encode(request);
+    }
+
+    /** Returns the definitions of the key attributes of the table or of indexes. */
+    private AttributeValue definitionsOf(List<AttributeValue> keyed) {
+        Set<String> names = new HashSet<>();
+        for (AttributeValue each : keyed) {
+            Documents.elements(each, "KeySchema")
+                    .forEach(it -> names.add(Documents.text(it, "AttributeName")));
+        }
+        return new AttributeValue.L(
+                Documents.elements(wanted, DEFINITIONS).stream()
+                        .filter(it -> names.contains(Documents.text(it, "AttributeName")))
+                        .toList());
+    }
+
+    /**
+     * Sets all else, and waits for the backfill of each index. It may be repeated.
+     *
+     * @return the settings that the server has refused
+     */
+    List<String> complete(PatientClient client) throws TransferException, InterruptedException {
+        try {
+            String arn = Documents.text(awaitActive(client), "TableArn");
+            for (Step step : steps(client, arn)) {
+                run(step, client);
+            }
+            awaitActive(client);
+            return refused;
+        } catch (RefusedException e) {
+            throw e.asFailure("table " + name);
+        }
+    }
+
+    private List<Step> steps(PatientClient client, String arn) {
+        List<Step> steps = new ArrayList<>();
+        if (Documents.text(wanted, "BillingMode").equals(PROVISIONED)) {
+            steps.add(
+                    new Step(
+                            "ProvisionedThroughput",
+                            "UpdateTable",
+                            members("BillingMode", "ProvisionedThroughput"),
+                            table ->
+                                    Documents.text(
+                                                    Documents.member(table, "BillingModeSummary"),
+                                                    "BillingMode")
+                                            .equals(PROVISIONED)));
+        }
+        Documents.elements(wanted, GLOBAL_INDEXES).forEach(index -> steps.add(stepOfIndex(index)));
+        for (String member :
+                List.of("OnDemandThroughput", "StreamSpecification", "DeletionProtectionEnabled")) {
+            Check isDone =
+                    table ->
+                            Objects.equals(
+                                    Documents.member(table, member),
+                                    Documents.member(wanted, member));
+            steps.add(new Step(member, "UpdateTable", members(member), isDone));
+        }
+        steps.add(repeatable("WarmThroughput", "UpdateTable"));
+        steps.add(repeatable("PointInTimeRecoverySpecification", "UpdateContinuousBackups"));
+        String expiry = "TimeToLiveSpecification";
+        steps.add(new Step(expiry, "UpdateTimeToLive", members(expiry), _ -> expires(client)));
+        steps.add(ofResource("Tags", "TagResource", "Tags", arn));
+        steps.add(ofResource("ResourcePolicy", "PutResourcePolicy", "Policy", arn));
+        steps.removeIf(step ->
+                !step.setting().startsWith("index ")
+                        && Documents.member(wanted, step.setting()) == null);
+        return steps;
+    }
+
+    private Step stepOfIndex(AttributeValue index) {
+        String indexName = Documents.text(index, "IndexName");
+        AttributesBuilder request = members();
+        request.put(DEFINITIONS, definitionsOf(List.of(index)));
+        request.put(
+                "GlobalSecondaryIndexUpdates",
+                new AttributeValue.L(List.of(AttributeValue.M.of(Map.of("Create", index)))));
+        return new Step(
+                "index " + Shown.text(indexName),
+                "UpdateTable",
+                request,
+                table ->
+                        Documents.elements(table, GLOBAL_INDEXES).stream()
+                                .anyMatch(it -> Documents.text(it, "IndexName").equals(indexName)));
+    }
+
+    private Step repeatable(String member, String operation) {
+        return new Step(member, operation, members(member), _ -> false);
+    }
+
+    private Step ofResource(String member, String operation, String as, String arn) {
+        AttributesBuilder request = new AttributesBuilder();
+        request.put("ResourceArn", new AttributeValue.S(arn));
+        Optional.ofNullable(Documents.member(wanted, member))
+                .ifPresent(value -> request.put(as, value));
+        return new Step(member, operation, request, _ -> false);
+    }
+
+    private boolean expires(PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        AttributeValue state = ask("DescribeTimeToLive", "TimeToLiveDescription", client);
+        return Documents.text(state, "TimeToLiveStatus").startsWith("ENABL");
+    }
+
+    private void run(Step step, PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        if (step.isDone().of(awaitActive(client))) {
+            return;
+        }
+        progress.note("sets " + step.setting());
+        try {
+            client.call(step.operation(), encode(step.request()));
+            client.succeeded();
+        } catch (RefusedException e) {
+            // The retry of a call whose answer was lost is refused too.
+            if (!step.isDone().of(awaitActive(client))) {
+                progress.note(
+                        "%s is not set: %s: %s"
+                                .formatted(step.setting(), e.errorType(), e.getMessage()));
+                refused.add(step.setting());
+            }
+        }
+    }
+
+    /** Returns the description, once the table and its global indexes are ACTIVE. */
+    private @Nullable AttributeValue awaitActive(PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        while (true) {
+            AttributeValue table = ask("DescribeTable", "Table", client);
+            client.succeeded();
+            if (Documents.text(table, "TableStatus").equals("ACTIVE")
+                    && Documents.elements(table, GLOBAL_INDEXES).stream()
+                            .allMatch(it -> Documents.text(it, "IndexStatus").equals("ACTIVE"))) {
+                return table;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private @Nullable AttributeValue ask(String operation, String member, PatientClient client)
+            throws RefusedException, TransferException, InterruptedException {
+        try {
+            return Documents.member(
+                    Documents.read(client.call(operation, encode(members()))), member);
+        } catch (Documents.MalformedException e) {
+            throw new TransferException("the answer to " + operation + " is no JSON", e);
+        }
+    }
+
+    /** Returns a request with the table's name, and those of the members that the file has. */
+    private AttributesBuilder members(String... members) {
+        AttributesBuilder request = new AttributesBuilder();
+        request.put("TableName", new AttributeValue.S(name));
+        for (String member : members) {
+            Optional.ofNullable(Documents.member(wanted, member))
+                    .ifPresent(value -> request.put(member, value));
+        }
+        return request;
+    }
+
+    private static byte[] encode(AttributesBuilder request) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try (JsonGenerator json = JsonWriter.to(body)) {
+            JsonWriter.writeDocument(request.toMap(), json);
+        }
+        return body.toByteArray();
+    }
+}
