@@ -16,6 +16,7 @@
     <!-- Histories run for minutes and allocate much: both compilers, and a large young generation. -->
     <test.tuning>-Xms2g -Xmx3g -Xmn1200m -XX:+UseCompactObjectHeaders</test.tuning>
     <jvm>${project.basedir}/../bin/java-when-idle</jvm>
+    <skipTests>${computing.skip}</skipTests>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
 
   <properties>
     <jvm>${project.basedir}/../bin/java-when-idle</jvm>
+    <skipTests>${computing.skip}</skipTests>
   </properties>
 
   <dependencies>

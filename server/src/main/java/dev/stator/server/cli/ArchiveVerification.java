@@ -32,8 +32,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The part of {@code stator verify} that checks an archive. It needs no
- * cluster, and the archive's own cluster may be running.
+ * The part of {@code stator verify} that checks an archive. It needs no cluster, and the archive's
+ * own cluster may be running.
  */
 final class ArchiveVerification {
     private static final long MEMORY_BYTES = 64 << 20;

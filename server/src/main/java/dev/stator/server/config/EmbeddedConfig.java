@@ -1,6 +1,5 @@
 package dev.stator.server.config;
 
-import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import java.util.List;
 import java.util.Optional;
@@ -46,61 +45,27 @@ public record EmbeddedConfig(
     /** The same with other tables and items to begin with. */
     public EmbeddedConfig withSeed(Optional<SeedConfig> other) {
         return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                other,
-                asDynamoDbLocal,
-                scrub,
-                archive,
-                buckets);
+                http, data, access, metrics, other, asDynamoDbLocal, scrub, archive, buckets);
     }
 
     public EmbeddedConfig withDynamoDbLocal(boolean as) {
-        return new EmbeddedConfig(
-                http, data, access, metrics, seed, as, scrub, archive, buckets);
+        return new EmbeddedConfig(http, data, access, metrics, seed, as, scrub, archive, buckets);
     }
 
     public EmbeddedConfig withScrub(ScrubLimits limits) {
         return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                seed,
-                asDynamoDbLocal,
-                limits,
-                archive,
-                buckets);
+                http, data, access, metrics, seed, asDynamoDbLocal, limits, archive, buckets);
     }
 
     public EmbeddedConfig withArchive(ArchiveSettings settings) {
         return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                seed,
-                asDynamoDbLocal,
-                scrub,
-                settings,
-                buckets);
+                http, data, access, metrics, seed, asDynamoDbLocal, scrub, settings, buckets);
     }
 
     public EmbeddedConfig withBuckets(BucketSettings settings) {
         return new EmbeddedConfig(
-                http,
-                data,
-                access,
-                metrics,
-                seed,
-                asDynamoDbLocal,
-                scrub,
-                archive,
-                settings);
+                http, data, access, metrics, seed, asDynamoDbLocal, scrub, archive, settings);
     }
-
 
     /** Returns the name of a zone's directory within the data directory. */
     public static String directoryOf(String zone) {

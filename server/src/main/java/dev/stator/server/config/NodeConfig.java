@@ -1,6 +1,5 @@
 package dev.stator.server.config;
 
-import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +101,6 @@ public record NodeConfig(
                 archive,
                 settings);
     }
-
 
     /** The node that this process is. */
     public NodeEntry self() {

@@ -1,7 +1,6 @@
 package dev.stator.server.embedded;
 
 import dev.stator.server.runtime.JobPorts;
-import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;

@@ -1,6 +1,5 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.replication.NodeId;
@@ -63,50 +62,19 @@ public record NodePlan(
 
     public NodePlan with(ClusterNews others) {
         return new NodePlan(
-                name,
-                self,
-                founders,
-                shards,
-                timing,
-                caches,
-                indexes,
-                others,
-                memory,
-                scrub,
-                archive,
-                jobs);
+                name, self, founders, shards, timing, caches, indexes, others, memory, scrub,
+                archive, jobs);
     }
 
     public NodePlan with(ScrubLimits limits) {
         return new NodePlan(
-                name,
-                self,
-                founders,
-                shards,
-                timing,
-                caches,
-                indexes,
-                news,
-                memory,
-                limits,
-                archive,
-                jobs);
+                name, self, founders, shards, timing, caches, indexes, news, memory, limits,
+                archive, jobs);
     }
-
 
     public NodePlan withArchive(Optional<ArchiveAccess> access, JobPorts port) {
         return new NodePlan(
-                name,
-                self,
-                founders,
-                shards,
-                timing,
-                caches,
-                indexes,
-                news,
-                memory,
-                scrub,
-                access,
+                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, access,
                 port);
     }
 

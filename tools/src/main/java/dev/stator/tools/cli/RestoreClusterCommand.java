@@ -21,9 +21,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/**
- * {@code stator admin restore-cluster}: brings an old cluster's tables into this one.
- */
+/** {@code stator admin restore-cluster}: brings an old cluster's tables into this one. */
 final class RestoreClusterCommand implements Callable<Integer> {
     private final PrintStream out;
     private final CommandSpec spec;
@@ -43,10 +41,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
                             "The moment: 2026-12-24T18:30:00Z, or seconds since 1970. Default: the latest that is whole.")
                     .build();
     private final OptionSpec tables =
-            text(
-                            "--table",
-                            "[ACCOUNT/]NAME",
-                            "Only this table. It can be repeated.")
+            text("--table", "[ACCOUNT/]NAME", "Only this table. It can be repeated.")
                     .type(List.class)
                     .auxiliaryTypes(String.class)
                     .build();

@@ -146,9 +146,7 @@ public final class ClusterPlan {
     /** Names the tables that hold the moment back, if the others reach much further. */
     private Optional<String> laterMoment() {
         List<Entry> tables =
-                entries().stream()
-                        .filter(entry -> entry.latest().isPresent())
-                        .toList();
+                entries().stream().filter(entry -> entry.latest().isPresent()).toList();
         Instant furthest =
                 tables.stream()
                         .flatMap(entry -> entry.latest().stream())

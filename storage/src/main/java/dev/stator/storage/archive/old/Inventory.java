@@ -35,8 +35,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Lists the tables of an old archive, by the records of its system group, and says
- * which of them the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
+ * Lists the tables of an old archive, by the records of its system group, and says which of them
+ * the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
  */
 public final class Inventory {
     /** A plan has at most so many tables. */
