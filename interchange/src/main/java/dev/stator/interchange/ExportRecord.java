@@ -1,7 +1,7 @@
 package dev.stator.interchange;
 
-import java.util.Optional;
 import dev.stator.model.Item;
+import java.util.Optional;
 
 /** One line of an export's data file. */
 public sealed interface ExportRecord {

@@ -2,10 +2,10 @@ package dev.stator.conformance.crash;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.stator.server.buckets.Bucket;
-import dev.stator.server.buckets.S3Buckets;
 import dev.stator.conformance.clients.Installed;
 import dev.stator.server.archive.S3ObjectStore;
+import dev.stator.server.buckets.Bucket;
+import dev.stator.server.buckets.S3Buckets;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.File;

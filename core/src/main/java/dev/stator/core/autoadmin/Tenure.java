@@ -1,15 +1,14 @@
 package dev.stator.core.autoadmin;
 
-import dev.stator.core.autoadmin.disaster.DisasterAdmin;
-import dev.stator.core.autoadmin.transfers.TransferAdmin;
-import dev.stator.core.autoadmin.jobs.Restores;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
 import dev.stator.core.autoadmin.cleanup.Reconciler;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.LeaderChanges;
+import dev.stator.core.autoadmin.disaster.DisasterAdmin;
 import dev.stator.core.autoadmin.jobs.JobAdmin;
+import dev.stator.core.autoadmin.jobs.Restores;
 import dev.stator.core.autoadmin.memds.MemDsFeed;
 import dev.stator.core.autoadmin.nodes.NodeAdmin;
 import dev.stator.core.autoadmin.placement.Relocation;
@@ -21,6 +20,7 @@ import dev.stator.core.autoadmin.streams.StreamAdmin;
 import dev.stator.core.autoadmin.tables.HeldAnswers;
 import dev.stator.core.autoadmin.tables.NamedKeys;
 import dev.stator.core.autoadmin.tables.TableAdmin;
+import dev.stator.core.autoadmin.transfers.TransferAdmin;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;

@@ -1,7 +1,7 @@
 package dev.stator.core.transfer;
 
-import java.util.Optional;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * The objects that an export writes or an import reads.

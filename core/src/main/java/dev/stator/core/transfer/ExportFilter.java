@@ -1,17 +1,17 @@
 package dev.stator.core.transfer;
 
 import dev.stator.model.AttributeValue;
-import java.util.Optional;
-import dev.stator.model.expression.UnboundKeyCondition;
-import java.util.SequencedMap;
-import dev.stator.model.expression.KeyAttributes;
-import dev.stator.model.expression.ExpressionParser;
-import dev.stator.model.expression.ExpressionContext;
 import dev.stator.model.Item;
-import dev.stator.model.table.KeySchema;
-import dev.stator.model.key.KeyRange;
-import dev.stator.model.expression.Projection;
 import dev.stator.model.expression.Condition;
+import dev.stator.model.expression.ExpressionContext;
+import dev.stator.model.expression.ExpressionParser;
+import dev.stator.model.expression.KeyAttributes;
+import dev.stator.model.expression.Projection;
+import dev.stator.model.expression.UnboundKeyCondition;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.KeySchema;
+import java.util.Optional;
+import java.util.SequencedMap;
 
 /** The FilterSpecification of an export, as it was given. */
 public record ExportFilter(

@@ -1,10 +1,10 @@
 package dev.stator.core.transfer;
 
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.Locale;
-import java.util.List;
 import dev.stator.model.table.TableDescriptor;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The record of an export or an import. It outlives its job and its table.

@@ -1,7 +1,7 @@
 package dev.stator.core.transfer;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 
 /** What a client has asked of an export or an import. The constants have the names of the API. */
 public sealed interface TransferSpec {

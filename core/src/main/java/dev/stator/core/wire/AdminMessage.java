@@ -1,7 +1,7 @@
 package dev.stator.core.wire;
 
-import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.ProvisionedThroughput;

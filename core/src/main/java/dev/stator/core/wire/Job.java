@@ -1,8 +1,8 @@
 package dev.stator.core.wire;
 
-import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.jobs.FileProgress;
 import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import java.util.List;

@@ -1,23 +1,23 @@
 package dev.stator.core.wire;
 
-import dev.stator.core.transfer.ExportFilter;
-import java.util.Optional;
-import dev.stator.core.transfer.TransferFailure;
-import java.util.List;
 import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.transfer.ExportFilter;
 import dev.stator.core.transfer.Transfer;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.model.codec.BinaryReader;
+import dev.stator.core.transfer.Transfer.Status;
+import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
-import dev.stator.model.codec.BinaryWriter;
+import dev.stator.core.transfer.TransferSpec.Compression;
+import dev.stator.core.transfer.TransferSpec.Format;
+import dev.stator.core.transfer.TransferSpec.Kind;
+import dev.stator.core.transfer.TransferSpec.SseAlgorithm;
+import dev.stator.core.transfer.TransferSpec.View;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.Item;
-import dev.stator.core.transfer.TransferSpec.Kind;
-import dev.stator.core.transfer.TransferSpec.Format;
-import dev.stator.core.transfer.TransferSpec.Compression;
-import dev.stator.core.transfer.TransferSpec.View;
-import dev.stator.core.transfer.TransferSpec.SseAlgorithm;
-import dev.stator.core.transfer.Transfer.Status;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Encodes the part of {@link AdminCodec}'s messages that is about exports and imports. The system

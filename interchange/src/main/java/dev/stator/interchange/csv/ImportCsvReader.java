@@ -1,22 +1,22 @@
 package dev.stator.interchange.csv;
 
-import dev.stator.interchange.RecordReader;
-import java.util.ArrayList;
-import dev.stator.model.AttributeValue;
-import java.util.Map;
-import java.io.InputStream;
-import dev.stator.model.AttributesBuilder;
-import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.BadRecordException;
-import dev.stator.interchange.UnreadableFileException;
-import java.util.List;
-import dev.stator.interchange.Place;
-import java.util.Objects;
-import dev.stator.interchange.Shown;
-import dev.stator.interchange.text.TextFile;
-import java.io.IOException;
 import dev.stator.interchange.BrokenRecord;
 import dev.stator.interchange.Change;
+import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.Place;
+import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.Shown;
+import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.text.TextFile;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**

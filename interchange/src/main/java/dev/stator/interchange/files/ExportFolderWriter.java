@@ -1,8 +1,6 @@
 package dev.stator.interchange.files;
 
 import dev.stator.model.Bytes;
-import java.util.Optional;
-import java.util.Objects;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -13,6 +11,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 
 /** Writes an export as the service does, see {@link ExportFolder}. */

@@ -1,19 +1,19 @@
 package dev.stator.interchange.files;
 
 import dev.stator.interchange.json.JsonWriter;
-import java.time.format.DateTimeFormatter;
-import java.io.ByteArrayOutputStream;
-import java.time.ZoneOffset;
-import java.util.HexFormat;
 import dev.stator.model.Bytes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Base64;
-import tools.jackson.core.JsonGenerator;
 import java.time.Instant;
-import java.util.Optional;
-import java.util.Locale;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The keys and the manifests of one export, see {@link ExportFolder}. Keys begin at the root of a

@@ -1,20 +1,21 @@
 package dev.stator.interchange.ion;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.Map;
-import java.io.OutputStream;
-import dev.stator.interchange.ExportRecord;
-import dev.stator.model.Item;
-import dev.stator.model.Bytes;
-import java.math.BigDecimal;
-import java.io.IOException;
-import dev.stator.model.AttributeValue;
-import java.util.Optional;
-import java.util.List;
-import dev.stator.model.DecimalNumber;
+
 import com.amazon.ion.IonType;
 import com.amazon.ion.IonWriter;
 import com.amazon.ion.system.IonTextWriterBuilder;
+import dev.stator.interchange.ExportRecord;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Bytes;
+import dev.stator.model.DecimalNumber;
+import dev.stator.model.Item;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Writes the records that {@link IonRecord} reads of an export. */
 public final class IonExportWriter {

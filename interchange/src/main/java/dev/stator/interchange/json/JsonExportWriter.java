@@ -1,11 +1,11 @@
 package dev.stator.interchange.json;
 
-import java.io.OutputStream;
 import dev.stator.interchange.ExportRecord;
-import dev.stator.model.Item;
-import tools.jackson.core.JsonGenerator;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.DecimalNumber;
+import dev.stator.model.Item;
+import java.io.OutputStream;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes the records that {@link JsonRecord} reads of an export. */
 public final class JsonExportWriter {

@@ -1,8 +1,8 @@
 package dev.stator.server.archive;
 
-import dev.stator.storage.archive.old.Place;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.old.Place;
 import java.util.OptionalLong;
 import java.util.UUID;
 

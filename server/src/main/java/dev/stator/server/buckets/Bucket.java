@@ -1,9 +1,9 @@
 package dev.stator.server.buckets;
 
-import java.io.IOException;
 import dev.stator.core.transfer.TransferSpec;
-import java.util.Optional;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The objects of one bucket. Every call blocks. A {@link BucketException} ends the job; after any

@@ -1,9 +1,9 @@
 package dev.stator.server.buckets;
 
-import dev.stator.core.transfer.TransferFailure;
-import dev.stator.storage.archive.jobs.JobFailedException;
 import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.transfer.TransferFailure;
 import dev.stator.interchange.Shown;
+import dev.stator.storage.archive.jobs.JobFailedException;
 
 /** A bucket cannot be used as a job needs it. The client sees the code and the message. */
 public final class BucketException extends JobFailedException {

@@ -1,25 +1,25 @@
 package dev.stator.server.buckets;
 
-import dev.stator.server.config.DataLocation;
+import dev.stator.core.transfer.BucketPath;
+import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
-import java.util.ArrayList;
-import dev.stator.server.launch.StartException;
+import dev.stator.server.config.BucketSettings;
 import dev.stator.server.config.BucketStore;
 import dev.stator.server.config.ClientAccess;
-import java.util.Optional;
-import dev.stator.server.config.BucketSettings;
-import java.util.function.Function;
-import dev.stator.server.config.NodeConfig;
-import java.util.Map;
-import dev.stator.server.launch.StartFailure;
-import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.Credential;
-import java.util.List;
-import java.nio.file.Path;
-import java.io.IOException;
+import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.NodeConfig;
+import dev.stator.server.launch.StartException;
+import dev.stator.server.launch.StartFailure;
+import java.io.IOException;
 import java.net.URI;
-import dev.stator.core.transfer.BucketPath;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** The buckets that the operator has given to accounts. No job gets a bucket in another way. */
 public final class Buckets {

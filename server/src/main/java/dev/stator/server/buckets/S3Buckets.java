@@ -1,23 +1,27 @@
 package dev.stator.server.buckets;
 
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import java.util.ArrayList;
-import dev.stator.interchange.files.ExportLayout;
 import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
-import java.util.Optional;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.function.Function;
+import dev.stator.interchange.files.ExportLayout;
 import dev.stator.server.archive.S3Clients;
-import java.util.Objects;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.util.Base64;
 import java.io.ByteArrayInputStream;
-import java.util.Set;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
@@ -29,10 +33,6 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
-import software.amazon.awssdk.core.ResponseInputStream;
-import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.core.sync.RequestBody;
-import java.net.HttpURLConnection;
 
 /** The buckets of an S3 server. The first request builds the client, which takes about a second. */
 public final class S3Buckets {

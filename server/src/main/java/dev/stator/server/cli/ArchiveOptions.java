@@ -1,9 +1,9 @@
 package dev.stator.server.cli;
 
-import dev.stator.server.config.BucketSettings;
-import dev.stator.server.config.BucketStore;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.BucketSettings;
+import dev.stator.server.config.BucketStore;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.stator.server.config;
 
-import java.util.Map;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.util.HashMap;
-import java.util.Optional;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * The buckets of exports and imports, as far as the flag or the file give them.

@@ -1,9 +1,9 @@
 package dev.stator.server.config;
 
-import java.nio.file.Path;
-import java.util.function.Function;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Where the buckets of exports and imports are. */
 public sealed interface BucketStore {

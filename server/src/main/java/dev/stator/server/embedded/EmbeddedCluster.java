@@ -1,11 +1,10 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.runtime.JobPorts;
-import dev.stator.server.buckets.Buckets;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
@@ -29,6 +28,7 @@ import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.ProcessMemory;
 import dev.stator.server.node.ShardCount;
 import dev.stator.server.runtime.IndexProgress;
+import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;

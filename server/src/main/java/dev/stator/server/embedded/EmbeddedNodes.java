@@ -1,6 +1,5 @@
 package dev.stator.server.embedded;
 
-import dev.stator.server.runtime.JobPorts;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
@@ -19,6 +18,7 @@ import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.FreeSpace;
 import dev.stator.server.runtime.IndexProgress;
+import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;

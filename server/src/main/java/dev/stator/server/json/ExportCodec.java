@@ -1,25 +1,25 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.ExportTableToPointInTimeRequest;
-import dev.stator.interchange.files.ExportLayout;
-import dev.stator.model.Item;
-import tools.jackson.core.JsonGenerator;
-import dev.stator.core.transfer.BucketPath;
-import dev.stator.model.AttributeValue;
-import java.util.Optional;
-import dev.stator.model.error.ApiException;
-import dev.stator.core.transfer.Transfer;
-import java.util.SequencedMap;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.transfer.ExportFilter;
-import java.util.List;
 import dev.stator.core.operations.api.TransferResponse;
-import org.jspecify.annotations.Nullable;
-import dev.stator.server.json.RequestReader.Position;
-import dev.stator.core.transfer.TransferSpec.Format;
+import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.transfer.ExportFilter;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.transfer.TransferSpec.ExportType;
-import dev.stator.core.transfer.TransferSpec.View;
+import dev.stator.core.transfer.TransferSpec.Format;
 import dev.stator.core.transfer.TransferSpec.SseAlgorithm;
+import dev.stator.core.transfer.TransferSpec.View;
+import dev.stator.interchange.files.ExportLayout;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiException;
+import dev.stator.server.json.RequestReader.Position;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** ExportTableToPointInTime, and the description of an export. */
 final class ExportCodec {

@@ -1,29 +1,29 @@
 package dev.stator.server.json;
 
-import java.util.ArrayList;
-import dev.stator.core.operations.api.SseSpecification;
-import java.util.regex.Pattern;
-import dev.stator.core.operations.api.CreateTableRequest;
-import tools.jackson.core.JsonGenerator;
-import dev.stator.core.transfer.BucketPath;
-import java.util.Optional;
-import dev.stator.model.error.ApiException;
-import dev.stator.core.transfer.Transfer;
 import dev.stator.core.operations.api.AttributeDefinition;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.model.table.BillingMode;
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.Objects;
-import dev.stator.core.operations.api.ImportTableRequest;
+import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
-import dev.stator.core.operations.api.TableOptions;
+import dev.stator.core.operations.api.ImportTableRequest;
 import dev.stator.core.operations.api.KeySchemaElement;
+import dev.stator.core.operations.api.SseSpecification;
+import dev.stator.core.operations.api.TableOptions;
 import dev.stator.core.operations.api.TransferResponse;
-import org.jspecify.annotations.Nullable;
-import dev.stator.server.json.RequestReader.Position;
-import dev.stator.core.transfer.TransferSpec.Format;
+import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.transfer.TransferSpec.Compression;
+import dev.stator.core.transfer.TransferSpec.Format;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.table.BillingMode;
+import dev.stator.server.json.RequestReader.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** ImportTable, and the description of an import. */
 final class ImportCodec {

@@ -1,6 +1,5 @@
 package dev.stator.server.json;
 
-import dev.stator.model.table.BillingMode;
 import dev.stator.core.operations.api.AttributeDefinition;
 import dev.stator.core.operations.api.BillingModeSummary;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
@@ -15,6 +14,7 @@ import dev.stator.core.operations.api.StreamSpecification;
 import dev.stator.core.operations.api.TableClassSummary;
 import dev.stator.core.operations.api.TableDescription;
 import dev.stator.core.operations.api.WarmThroughputDescription;
+import dev.stator.model.table.BillingMode;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
 

@@ -1,11 +1,11 @@
 package dev.stator.server.json;
 
 import dev.stator.core.operations.api.DescribeTransferRequest;
-import java.util.regex.Pattern;
-import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.transfer.BucketPath;
-import java.util.Optional;
+import dev.stator.core.transfer.TransferSpec;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The members that the requests of exports and imports share. One for each request. */

@@ -1,13 +1,13 @@
 package dev.stator.server.json;
 
-import java.util.regex.Pattern;
-import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.operations.api.ListTransfersRequest;
-import tools.jackson.core.JsonGenerator;
-import java.util.Optional;
 import dev.stator.core.operations.api.ListTransfersResponse;
-import dev.stator.core.transfer.Transfer;
 import dev.stator.core.operations.api.TransferResponse;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import tools.jackson.core.JsonGenerator;
 
 /** ListExports and ListImports, and what the descriptions of exports and imports share. */
 final class TransfersCodec {

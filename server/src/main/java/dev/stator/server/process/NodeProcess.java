@@ -1,7 +1,5 @@
 package dev.stator.server.process;
 
-import dev.stator.server.runtime.JobPorts;
-import dev.stator.server.buckets.Buckets;
 import dev.stator.core.routing.RouterLimits;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminAnswer;
@@ -15,6 +13,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
@@ -48,6 +47,7 @@ import dev.stator.server.rpc.RpcServer;
 import dev.stator.server.rpc.RpcTransport;
 import dev.stator.server.rpc.WallClocks;
 import dev.stator.server.runtime.ClusterNews;
+import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.MonotonicClock;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;

@@ -1,10 +1,10 @@
 package dev.stator.server.runtime;
 
-import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.wire.Address;

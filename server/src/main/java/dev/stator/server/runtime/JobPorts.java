@@ -1,8 +1,8 @@
 package dev.stator.server.runtime;
 
-import java.util.Optional;
-import dev.stator.server.buckets.Buckets;
 import dev.stator.core.jobs.LoadPort;
+import dev.stator.server.buckets.Buckets;
+import java.util.Optional;
 
 /**
  * What the worker of jobs uses besides the archive.

@@ -1,19 +1,19 @@
 package dev.stator.server.runtime;
 
-import java.util.Optional;
-import dev.stator.storage.archive.jobs.JobRun;
-import dev.stator.storage.archive.jobs.ItemSource;
-import dev.stator.server.transfer.TransferRuns;
-import java.io.IOException;
 import dev.stator.core.autoadmin.context.OldArchivePort;
-import dev.stator.storage.archive.old.OldSource;
-import dev.stator.server.archive.OldArchiveRunner;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.server.archive.ArchiveAccess;
+import dev.stator.server.archive.OldArchiveRunner;
 import dev.stator.server.archive.StepThread;
+import dev.stator.server.transfer.TransferRuns;
 import dev.stator.storage.archive.jobs.ArchiveSource;
 import dev.stator.storage.archive.jobs.ArchiveWorker;
+import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.storage.archive.jobs.JobRun;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.old.OldSource;
+import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**

@@ -1,28 +1,28 @@
 package dev.stator.server.transfer;
 
-import java.util.ArrayList;
-import dev.stator.interchange.files.ExportLayout;
-import java.io.OutputStream;
-import java.util.regex.Matcher;
-import dev.stator.core.transfer.TransferFailure;
-import java.util.regex.Pattern;
+import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.operations.context.TableReference;
-import java.util.Optional;
 import dev.stator.core.transfer.Transfer;
-import dev.stator.server.buckets.Bucket;
+import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.interchange.ExportRecord;
-import java.util.HexFormat;
-import dev.stator.model.Bytes;
+import dev.stator.interchange.files.ExportLayout;
 import dev.stator.interchange.ion.IonExportWriter;
-import java.util.Locale;
-import java.util.List;
-import java.time.Instant;
-import dev.stator.core.jobs.JobProgress;
-import dev.stator.model.table.TableDescriptor;
-import java.io.IOException;
-import dev.stator.server.buckets.BucketException;
 import dev.stator.interchange.json.JsonExportWriter;
+import dev.stator.model.Bytes;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.server.buckets.Bucket;
+import dev.stator.server.buckets.BucketException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The objects of one export. A data file's name has its number, its count of records and its

@@ -1,22 +1,22 @@
 package dev.stator.server.transfer;
 
-import dev.stator.model.Item;
-import dev.stator.model.key.KeyRange;
-import dev.stator.core.jobs.TableMoment;
-import java.util.Optional;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.model.ItemSize;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.transfer.ExportFilter;
+import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.interchange.ExportRecord;
-import dev.stator.core.transfer.ExportFilter;
-import dev.stator.storage.archive.jobs.ItemSource;
-import dev.stator.core.jobs.JobProgress;
-import java.io.IOException;
-import dev.stator.core.jobs.JobOrder;
-import java.util.stream.Stream;
+import dev.stator.model.Item;
+import dev.stator.model.ItemSize;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.storage.archive.jobs.CursorFeed;
+import dev.stator.storage.archive.jobs.ItemSource;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

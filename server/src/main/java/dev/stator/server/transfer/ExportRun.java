@@ -1,18 +1,18 @@
 package dev.stator.server.transfer;
 
 import dev.stator.core.jobs.FileProgress;
-import java.io.OutputStream;
-import java.io.ByteArrayOutputStream;
-import java.util.Optional;
-import dev.stator.storage.archive.jobs.JobRun;
-import java.util.zip.GZIPOutputStream;
-import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.jobs.JobProgress;
-import java.io.IOException;
+import dev.stator.core.jobs.JobWorker;
 import dev.stator.model.key.PlacementKey;
-import org.jspecify.annotations.Nullable;
-import java.util.zip.Deflater;
+import dev.stator.storage.archive.jobs.JobRun;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of an export, piece by piece. A piece is one data file, or none if it has no

@@ -1,32 +1,32 @@
 package dev.stator.server.transfer;
 
 import dev.stator.core.jobs.FileProgress;
-import org.slf4j.LoggerFactory;
-import dev.stator.core.transfer.TransferFailure;
-import org.slf4j.Logger;
-import java.util.regex.Pattern;
-import dev.stator.model.Item;
-import java.util.Optional;
-import java.util.ArrayDeque;
-import dev.stator.interchange.ItemRecord;
-import dev.stator.model.error.ApiException;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.model.ItemSize;
-import dev.stator.core.operations.expressions.IndexKeyRules;
-import dev.stator.server.buckets.Bucket;
-import dev.stator.interchange.BadRecordException;
-import java.util.Deque;
-import java.util.List;
-import dev.stator.interchange.Shown;
+import dev.stator.core.jobs.FileProgress.Position;
 import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.LoadPort.Row;
+import dev.stator.core.operations.expressions.IndexKeyRules;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferFailure;
+import dev.stator.interchange.BadRecordException;
+import dev.stator.interchange.Change;
+import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.Shown;
+import dev.stator.model.Item;
+import dev.stator.model.ItemSize;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
-import java.io.IOException;
+import dev.stator.server.buckets.Bucket;
 import dev.stator.server.buckets.BucketException;
 import dev.stator.storage.archive.jobs.Loader;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import dev.stator.core.jobs.FileProgress.Position;
-import dev.stator.core.jobs.LoadPort.Row;
-import dev.stator.interchange.Change;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Feeds a loader with the items of an import, object by object. A checkpoint is an object and a

@@ -1,12 +1,12 @@
 package dev.stator.server.transfer;
 
-import dev.stator.storage.archive.jobs.JobRun;
-import java.io.IOException;
-import dev.stator.model.table.TableId;
-import java.util.function.LongSupplier;
-import dev.stator.core.jobs.JobWorker;
-import dev.stator.storage.archive.jobs.Loader;
 import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.jobs.JobRun;
+import dev.stator.storage.archive.jobs.Loader;
+import java.io.IOException;
+import java.util.function.LongSupplier;
 
 /**
  * Loads an import. Resuming within an object costs the time to skip what was done, so the run keeps

@@ -1,30 +1,31 @@
 package dev.stator.server.transfer;
 
-import dev.stator.interchange.RecordReader;
-import java.io.FilterInputStream;
-import dev.stator.interchange.csv.CellType;
-import java.io.PushbackInputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.util.Map;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import dev.stator.interchange.ItemRecord;
-import java.util.zip.GZIPInputStream;
-import java.util.HashMap;
-import dev.stator.interchange.json.JsonLinesReader;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.interchange.csv.ImportCsvReader;
-import java.nio.ByteBuffer;
-import dev.stator.server.buckets.Bucket;
-import dev.stator.interchange.ion.IonTextReader;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.interchange.UnreadableFileException;
-import java.util.Objects;
-import dev.stator.model.table.TableDescriptor;
-import java.io.IOException;
-import dev.stator.interchange.json.PlainTypes;
-import org.jspecify.annotations.Nullable;
+
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.interchange.ItemRecord;
+import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.UnreadableFileException;
+import dev.stator.interchange.csv.CellType;
+import dev.stator.interchange.csv.ImportCsvReader;
+import dev.stator.interchange.ion.IonTextReader;
+import dev.stator.interchange.json.JsonLinesReader;
+import dev.stator.interchange.json.PlainTypes;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.server.buckets.Bucket;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records of one object of an import. It holds one range of the object and one record, however

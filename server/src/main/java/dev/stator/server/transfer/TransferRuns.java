@@ -1,14 +1,14 @@
 package dev.stator.server.transfer;
 
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.transfer.Transfer;
 import dev.stator.server.buckets.Bucket;
+import dev.stator.server.buckets.Buckets;
+import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.jobs.JobRun;
 import java.io.IOException;
-import dev.stator.server.buckets.Buckets;
-import dev.stator.core.jobs.JobOrder;
-import dev.stator.storage.archive.jobs.ItemSource;
 import java.util.Optional;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.core.jobs.JobProgress;
 
 /** Begins the runs of exports and imports. */
 public final class TransferRuns implements JobRun.Opener {

@@ -1,27 +1,28 @@
 package dev.stator.server.buckets;
 
-import org.junit.jupiter.api.io.TempDir;
-import dev.stator.server.config.Credential;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
-import dev.stator.server.launch.StartException;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.stream.IntStream;
-import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Optional;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.transfer.BucketPath;
-import dev.stator.server.config.ConfigFile;
-import dev.stator.server.config.EmbeddedFlags;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.transfer.BucketPath;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.server.config.ConfigFile;
+import dev.stator.server.config.Credential;
+import dev.stator.server.config.EmbeddedFlags;
+import dev.stator.server.launch.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests who reaches which files. */
 class BucketsTest {

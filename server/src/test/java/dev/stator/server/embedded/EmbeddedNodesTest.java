@@ -2,7 +2,6 @@ package dev.stator.server.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.server.runtime.JobPorts;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.archive.ProcessArchive;
@@ -12,6 +11,7 @@ import dev.stator.server.formation.Genesis;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.node.LocalTransport;
 import dev.stator.server.runtime.IndexProgress;
+import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;

@@ -3,13 +3,13 @@ package dev.stator.server.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.server.config.BucketSettings;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.ArchiveSettings;
+import dev.stator.server.config.BucketSettings;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.EmptyDirectory;
 import dev.stator.server.config.Endpoint;

@@ -1,14 +1,14 @@
 package dev.stator.server.transfer;
 
 import dev.stator.core.transfer.TransferSpec;
-import java.util.TreeMap;
-import java.util.Arrays;
-import java.io.IOException;
-import java.util.List;
 import dev.stator.server.buckets.Bucket;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** A bucket in memory, whose reads can fail. */
 final class MemoryBucket implements Bucket {

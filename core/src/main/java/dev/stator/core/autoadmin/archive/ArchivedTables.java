@@ -1,7 +1,5 @@
 package dev.stator.core.autoadmin.archive;
 
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TableRecords;
 import dev.stator.core.wire.ArchiveAssignment.Partition;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

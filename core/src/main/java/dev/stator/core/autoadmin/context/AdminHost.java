@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin.context;
 
-import java.util.concurrent.TimeUnit;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -10,6 +9,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
 import dev.stator.model.table.TableDescriptor;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The port to the process that runs auto-admin. Its methods must not call auto-admin back. */

@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin.jobs;
 
-import java.util.function.Predicate;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
 import dev.stator.core.autoadmin.records.Commit;
@@ -11,6 +10,7 @@ import dev.stator.model.error.ApiError;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Cancels a job. {@link JobAdmin} then removes what the job has made. */
 final class CancelTask extends ClientTask {

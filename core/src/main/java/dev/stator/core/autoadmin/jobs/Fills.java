@@ -1,7 +1,5 @@
 package dev.stator.core.autoadmin.jobs;
 
-import java.util.Collection;
-import java.util.Collections;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.jobs.JobOrder;
@@ -9,6 +7,8 @@ import dev.stator.core.wire.Job;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

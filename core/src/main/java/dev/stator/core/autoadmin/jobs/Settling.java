@@ -5,9 +5,9 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.TableId;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import java.util.OptionalLong;
 
 /** Lets the jobs of one kind wait until the cluster's archive has reached their moments. */
 public final class Settling {

@@ -1,8 +1,8 @@
 package dev.stator.core.autoadmin.records;
 
-import dev.stator.core.wire.Job;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Job;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;

@@ -1,27 +1,27 @@
 package dev.stator.core.autoadmin.records;
 
-import java.util.Collections;
-import java.util.function.Consumer;
-import dev.stator.model.key.KeyRange;
-import dev.stator.core.wire.TransferCodec;
-import java.util.ArrayList;
-import dev.stator.model.AttributeValue;
-import java.util.Optional;
-import dev.stator.model.codec.MalformedEncodingException;
-import dev.stator.core.wire.PartitionRequest;
-import java.util.Collection;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import dev.stator.model.key.PlacementKey;
-import java.util.List;
 import dev.stator.core.transfer.Transfer;
-import dev.stator.model.codec.BinaryReader;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.TransferCodec;
+import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
-import java.util.HexFormat;
-import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.Item;
 import dev.stator.model.Bytes;
+import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.expression.Condition;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The records of exports and imports, each in an item of the system group. They are read when they

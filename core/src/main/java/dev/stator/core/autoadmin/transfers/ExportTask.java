@@ -1,17 +1,17 @@
 package dev.stator.core.autoadmin.transfers;
 
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.Counters;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
 import java.util.Optional;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
-import dev.stator.core.autoadmin.context.AdminContext;
 import java.util.function.Consumer;
-import dev.stator.model.error.ApiError;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.core.autoadmin.records.Counters;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.autoadmin.records.Commit;
 
 /** Begins an export (API reference, ExportTableToPointInTime). */
 final class ExportTask extends StartTask {

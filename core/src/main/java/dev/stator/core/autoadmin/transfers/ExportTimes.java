@@ -1,16 +1,16 @@
 package dev.stator.core.autoadmin.transfers;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
-import java.time.Instant;
-import dev.stator.model.error.ApiError;
-import dev.stator.core.wire.ArchiveStatus;
-import dev.stator.model.table.TableDescriptor;
+import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.TableDescriptor;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides whether the moments of an export can be read. It may name one that the archive has not

@@ -1,16 +1,16 @@
 package dev.stator.core.autoadmin.transfers;
 
-import java.util.Optional;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.jobs.JobKind;
+import dev.stator.core.autoadmin.jobs.Settling;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.Job;
 import java.util.List;
-import dev.stator.core.autoadmin.jobs.Settling;
-import dev.stator.core.autoadmin.jobs.JobKind;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.core.jobs.JobOrder;
-import dev.stator.core.wire.ArchiveAssignment;
+import java.util.Optional;
 
 /**
  * The jobs of exports. The record is the authority: an export in progress gets a job and pins its

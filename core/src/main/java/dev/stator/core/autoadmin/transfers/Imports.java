@@ -1,18 +1,18 @@
 package dev.stator.core.autoadmin.transfers;
 
-import dev.stator.core.autoadmin.records.TableRecord;
-import dev.stator.core.autoadmin.jobs.Fills;
-import dev.stator.model.table.TableStatus;
-import java.util.Optional;
-import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.autoadmin.context.AdminContext;
-import dev.stator.model.table.Restore;
-import dev.stator.core.wire.Job;
-import java.util.List;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.core.jobs.JobOrder;
-import dev.stator.model.table.TableId;
+import dev.stator.core.autoadmin.jobs.Fills;
+import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TransferRecords;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.Job;
+import dev.stator.model.table.Restore;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableStatus;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The jobs of imports. The table is created first, and the record has its identifier. A table whose

@@ -1,17 +1,17 @@
 package dev.stator.core.autoadmin.transfers;
 
-import java.util.concurrent.TimeUnit;
-import dev.stator.core.autoadmin.context.ClientTask;
-import java.util.Optional;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.autoadmin.context.AdminContext;
-import java.util.function.Consumer;
-import java.util.List;
-import dev.stator.model.table.TableDescriptor;
+import dev.stator.core.autoadmin.context.ClientTask;
+import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.core.autoadmin.records.Commit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Writes the record of a transfer, and answers with it. A subclass decides what the record is. */
 abstract class StartTask extends ClientTask {

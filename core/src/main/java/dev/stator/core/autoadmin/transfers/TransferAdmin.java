@@ -1,24 +1,24 @@
 package dev.stator.core.autoadmin.transfers;
 
-import java.util.function.Consumer;
-import dev.stator.core.wire.Job;
-import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.jobs.JobKind;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.records.TransferRecords;
 import dev.stator.core.autoadmin.tables.TableAdmin;
-import java.util.Optional;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.Job;
+import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.core.autoadmin.context.AdminContext;
-import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import java.util.List;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.core.wire.AdminMessage.AdminRequest;
-import dev.stator.core.autoadmin.records.TransferRecords;
-import dev.stator.core.autoadmin.records.TableRecord;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.model.table.Restore;
-import dev.stator.core.autoadmin.jobs.JobKind;
-import dev.stator.core.wire.AdminMessage.AdminResponse;
+import java.util.function.Consumer;
 
 /**
  * Answers the requests about exports and imports during one tenure. Their records are read at once

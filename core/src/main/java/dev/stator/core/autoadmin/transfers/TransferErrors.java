@@ -1,11 +1,11 @@
 package dev.stator.core.autoadmin.transfers;
 
-import java.util.Optional;
-import dev.stator.core.transfer.TransferSpec;
-import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.transfer.TransferFailure;
+import dev.stator.core.transfer.TransferSpec;
 import dev.stator.core.wire.Job;
 import dev.stator.model.error.ApiError;
+import java.util.Optional;
 
 /** The errors of exports and imports. Clients match on the wording of the messages. */
 final class TransferErrors {

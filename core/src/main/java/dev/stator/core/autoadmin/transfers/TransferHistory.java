@@ -1,22 +1,22 @@
 package dev.stator.core.autoadmin.transfers;
 
-import java.util.function.Consumer;
-import dev.stator.core.wire.Job;
-import java.util.Comparator;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.TransferRecords;
 import dev.stator.core.jobs.JobProgress;
-import java.util.Optional;
-import java.util.stream.Collectors;
+import dev.stator.core.transfer.Transfer;
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.Job;
 import dev.stator.model.table.TableDescriptor;
 import java.util.Collection;
-import java.util.TreeMap;
-import dev.stator.core.autoadmin.context.AdminContext;
-import java.util.function.Supplier;
+import java.util.Comparator;
 import java.util.List;
-import dev.stator.core.transfer.Transfer;
-import dev.stator.core.autoadmin.records.TransferRecords;
-import java.util.concurrent.TimeUnit;
-import dev.stator.core.transfer.TransferSpec;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Ends the records of transfers, and removes old ones, by one task at a time. */
 final class TransferHistory {

@@ -1,8 +1,8 @@
 package dev.stator.core.operations.api;
 
-import java.util.Optional;
 import dev.stator.core.transfer.TransferSpec;
 import java.util.List;
+import java.util.Optional;
 
 /** Creates a table and begins an import into it. */
 public record ImportTableRequest(

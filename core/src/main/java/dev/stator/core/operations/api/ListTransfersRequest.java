@@ -1,8 +1,8 @@
 package dev.stator.core.operations.api;
 
-import java.util.Optional;
 import dev.stator.core.transfer.TransferSpec;
 import java.util.List;
+import java.util.Optional;
 
 /** ListExports or ListImports. */
 public record ListTransfersRequest(

@@ -1,8 +1,8 @@
 package dev.stator.core.operations.api;
 
-import java.util.Optional;
 import dev.stator.core.transfer.TransferSpec;
 import java.util.List;
+import java.util.Optional;
 
 /** A page of exports or of imports, the newest first. */
 public record ListTransfersResponse(

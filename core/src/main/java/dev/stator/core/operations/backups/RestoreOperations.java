@@ -1,8 +1,8 @@
 package dev.stator.core.operations.backups;
 
-import dev.stator.core.operations.api.RestoreClusterResponse;
-import dev.stator.core.operations.api.RestoreClusterRequest;
 import dev.stator.core.operations.api.RestoreArchivedTableRequest;
+import dev.stator.core.operations.api.RestoreClusterRequest;
+import dev.stator.core.operations.api.RestoreClusterResponse;
 import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.context.ControlPlane;

@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin.jobs;
 
-import java.util.ArrayList;
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.jobs.JobOrder;
@@ -13,6 +12,7 @@ import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.model.key.PlacementKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

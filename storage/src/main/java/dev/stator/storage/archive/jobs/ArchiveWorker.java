@@ -1,6 +1,5 @@
 package dev.stator.storage.archive.jobs;
 
-import dev.stator.model.table.TableId;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
@@ -9,6 +8,7 @@ import dev.stator.core.jobs.TableMoment;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.stator.storage.archive.jobs;
 
-import dev.stator.core.jobs.JobWorker.State;
 import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker.State;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.jobs.LoadPort.Outcome;
 import dev.stator.core.jobs.LoadPort.Row;
