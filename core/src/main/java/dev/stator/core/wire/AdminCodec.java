@@ -166,13 +166,7 @@ final class AdminCodec {
             }
             case AdminRequest.DescribeStreamShards describe ->
                     writeDescribeStreamShards(writer, describe);
-            case AdminRequest.ListStreams list -> {
-                writer.writeByte(LIST_STREAMS);
-                writer.writeString(list.accountId());
-                Fields.writeOptional(writer, list.tableName(), BinaryWriter::writeString);
-                Fields.writeOptional(writer, list.startAfter(), StreamFields::write);
-                writer.writeZigzag(list.limit());
-            }
+            case AdminRequest.ListStreams list -> writeListStreams(writer, list);
             case AdminRequest.AboutNodes about -> write(writer, about);
             case AdminRequest.AboutRecovery about -> RecoveryCodec.write(writer, about);
             case AdminRequest.RestoreCluster restore -> ClusterRestoreCodec.write(writer, restore);
@@ -186,6 +180,14 @@ final class AdminCodec {
                 writer.writeZigzag(limit);
             }
         }
+    }
+
+    private static void writeListStreams(BinaryWriter writer, AdminRequest.ListStreams list) {
+        writer.writeByte(LIST_STREAMS);
+        writer.writeString(list.accountId());
+        Fields.writeOptional(writer, list.tableName(), BinaryWriter::writeString);
+        Fields.writeOptional(writer, list.startAfter(), StreamFields::write);
+        writer.writeZigzag(list.limit());
     }
 
     private static void writeDescribeStreamShards(

@@ -72,6 +72,7 @@ final class OperationCodecs {
         addItems();
         addStatements();
         addTables();
+        addRecovery();
         addTransfers();
         addTagsAndPolicies();
         addStreams();
@@ -210,6 +211,9 @@ final class OperationCodecs {
                 UpdateTimeToLiveCodec::read,
                 UpdateTimeToLiveResponse.class,
                 UpdateTimeToLiveCodec::write);
+    }
+
+    private void addRecovery() {
         add(
                 Operation.DESCRIBE_CONTINUOUS_BACKUPS,
                 DescribeContinuousBackupsCodec::read,
