@@ -244,6 +244,13 @@ class AccountsTest {
         assertThat(administer("ada", "one", operation, body))
                 .startsWith("AccessDeniedException")
                 .contains("The access key is not an operator's");
-        assertThat(administer("olga", "five", operation, body)).contains(answer);
+        // RestoreCluster answers with its progress until it has looked at the archive.
+        String last =
+                await().atMost(Duration.ofSeconds(30))
+                        .pollDelay(Duration.ZERO)
+                        .until(
+                                () -> administer("olga", "five", operation, body),
+                                text -> !text.contains("{\"Reading\":"));
+        assertThat(last).contains(answer);
     }
 }
