@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -27,6 +28,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 final class Minio implements AutoCloseable {
     static final String BUCKET = "archive";
 
+    private static final int STARTS_MAX = 3;
     private static final String USER = "stator-test";
     private static final String PASSWORD = "stator-test-secret";
 
@@ -64,7 +66,23 @@ final class Minio implements AutoCloseable {
                                 .findFirst());
     }
 
+    /** Starts the server, and starts it anew if it does not answer. Prints its log then. */
     void start() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                startOnce();
+                return;
+            } catch (ConditionTimeoutException e) {
+                String log = Files.readString(directory.resolve("minio.log"));
+                System.err.println("MinIO has not answered at " + endpoint + ": " + log);
+                if (attempt == STARTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void startOnce() throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(
                         program.toString(),
@@ -90,7 +108,7 @@ final class Minio implements AutoCloseable {
                         .start();
         ObjectStore store = store(BUCKET, "");
         try {
-            await().atMost(Duration.ofSeconds(60))
+            await().atMost(Duration.ofSeconds(25))
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> store.list("none", "", 1).isEmpty());
         } catch (RuntimeException e) {
