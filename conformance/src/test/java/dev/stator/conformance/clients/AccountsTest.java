@@ -230,6 +230,7 @@ class AccountsTest {
                     ListPartitions | {}                            | "Partitions":[
                     ListScrubs     | {}                            | "Overdue":false
                     DescribeArchive | {}                           | "Findings":[
+                    ConfigureThrottling | {}                       | "Mode":"off"
                     ListEvents     | {}                            | "Events":[
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'

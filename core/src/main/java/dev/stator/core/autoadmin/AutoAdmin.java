@@ -30,6 +30,7 @@ import dev.stator.core.wire.MetadataMessage.PushNodes;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.ThrottlingMessage.PushThrottling;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -155,6 +156,7 @@ public final class AutoAdmin {
             case ProgressTold(List<GroupProgress> told) ->
                     told.forEach(report -> progress.put(report, clock.nowNanos()));
             case PushNodes(NodeList nodes) -> surroundings.host().nodesKnown(nodes);
+            case PushThrottling(var setting) -> surroundings.host().throttlingKnown(setting);
             case AskUsage(long callId) ->
                     send.accept(
                             new Envelope(

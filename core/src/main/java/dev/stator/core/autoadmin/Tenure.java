@@ -20,6 +20,7 @@ import dev.stator.core.autoadmin.streams.StreamAdmin;
 import dev.stator.core.autoadmin.tables.HeldAnswers;
 import dev.stator.core.autoadmin.tables.NamedKeys;
 import dev.stator.core.autoadmin.tables.TableAdmin;
+import dev.stator.core.autoadmin.throttling.ThrottlingAdmin;
 import dev.stator.core.autoadmin.transfers.TransferAdmin;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
@@ -36,6 +37,7 @@ import dev.stator.core.wire.MetadataMessage.TablesTaken;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.ThrottlingMessage.PeaksSeen;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -65,6 +67,7 @@ final class Tenure {
     private final TransferAdmin transfers;
     private final JobAdmin jobs;
     private final RecoveryAdmin recovery;
+    private final ThrottlingAdmin throttling;
     private final DisasterAdmin disaster;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
@@ -92,6 +95,7 @@ final class Tenure {
                                 transfers.exports(),
                                 transfers.imports()));
         recovery = new RecoveryAdmin(context, archive, tables);
+        throttling = new ThrottlingAdmin(context);
         reconciler = new Reconciler(context);
         endedGroups = new EndedGroupsFeed(context);
         reconciler.reload();
@@ -119,6 +123,7 @@ final class Tenure {
         @Override
         public void nodesChanged(NodeList list) {
             nodes.nodesChanged(list);
+            throttling.publish();
         }
     }
 
@@ -151,6 +156,7 @@ final class Tenure {
         tables.advance();
         nodes.raiseLevelIfOffered();
         streams.advance();
+        throttling.tick();
         context.usage().tick();
         archive.tick();
         splits.advance();
@@ -177,6 +183,7 @@ final class Tenure {
             case AdminRequest.ListStreams list -> streams.list(list, reply);
             case AdminRequest.AboutStreamResource about -> streams.request(about, reply);
             case AdminRequest.DescribeArchive describe -> archive.describe(describe, reply);
+            case AdminRequest.AboutThrottling about -> throttling.request(about, reply);
             case AdminRequest.AboutNodes about -> nodes.request(about, reply);
             case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
             case AdminRequest.RestoreCluster restore -> disaster.request(restore, reply);
@@ -192,6 +199,7 @@ final class Tenure {
             case PartitionAnswer(long callId, var response) ->
                     context.partition().answered(callId, response);
             case UsageTold answer -> context.usage().told(from, answer);
+            case PeaksSeen seen -> throttling.seen(seen);
             case SpoolReported told -> archive.reported(from, told);
             case TablesTaken answer -> {
                 context.feed().taken(from, answer);

@@ -5,6 +5,7 @@ import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.CancelJobRequest;
+import dev.stator.core.operations.api.ConfigureThrottlingRequest;
 import dev.stator.core.operations.api.CreateTableRequest;
 import dev.stator.core.operations.api.DeleteItemRequest;
 import dev.stator.core.operations.api.DeleteResourcePolicyRequest;
@@ -65,6 +66,7 @@ import dev.stator.core.operations.items.DeleteItemOperation;
 import dev.stator.core.operations.items.GetItemOperation;
 import dev.stator.core.operations.items.PutItemOperation;
 import dev.stator.core.operations.items.UpdateItemOperation;
+import dev.stator.core.operations.nodes.ConfigureThrottlingOperation;
 import dev.stator.core.operations.nodes.NodeOperations;
 import dev.stator.core.operations.queries.QueryOperation;
 import dev.stator.core.operations.queries.ScanOperation;
@@ -134,6 +136,8 @@ public final class Operations {
             case ListPartitionsRequest list -> NodeOperations.list(list, context);
             case ListScrubsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);
+            case ConfigureThrottlingRequest configure ->
+                    ConfigureThrottlingOperation.start(configure, context);
             case DescribeArchiveRequest describe -> NodeOperations.describe(describe, context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);
             case DrainNodeRequest drain -> NodeOperations.drain(drain, context);

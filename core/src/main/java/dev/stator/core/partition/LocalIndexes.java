@@ -6,6 +6,7 @@ import dev.stator.core.format.Command.CollectionEffect;
 import dev.stator.core.format.SealedRow;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.metering.IndexCosts;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.Item;
@@ -65,6 +66,11 @@ final class LocalIndexes {
         return schema.isPresent()
                 ? schema.get().isTooLarge(item, itemBytes)
                 : itemBytes > ItemSize.MAX_ITEM_BYTES;
+    }
+
+    IndexCosts costs() {
+        return schema.map(table -> IndexCosts.NONE.and(table.key(), table.localIndexes()))
+                .orElse(IndexCosts.NONE);
     }
 
     /** The keys of the table and of its local indexes. */

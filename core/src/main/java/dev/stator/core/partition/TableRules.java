@@ -6,10 +6,11 @@ import dev.stator.core.format.Command.CollectionEffect;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.format.TableCatalog;
+import dev.stator.core.metering.IndexCosts;
+import dev.stator.core.wire.IndexUnits;
 import dev.stator.core.wire.StreamBounds;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
-import dev.stator.model.capacity.IndexEntry;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.IndexStatus;
@@ -17,7 +18,6 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDefinition;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,7 +42,8 @@ final class TableRules {
     /** Whether the catalog is applied. */
     private boolean settled = true;
 
-    private List<IndexEntries> entries = List.of();
+    /** Of the local indexes, and of the global ones that are kept. */
+    private IndexCosts costs;
 
     /** The keys of the table and of its indexes. */
     private SequencedSet<String> keyNames;
@@ -58,6 +59,7 @@ final class TableRules {
     TableRules(LocalIndexes local) {
         this.local = local;
         this.keyNames = local.keyNames();
+        this.costs = local.costs();
     }
 
     /** The local indexes of the table, which are not in the catalog's care. */
@@ -74,7 +76,7 @@ final class TableRules {
     private void use(@Nullable TableCatalog known) {
         catalog = known;
         keyNames = new LinkedHashSet<>(local.keyNames());
-        entries = new ArrayList<>();
+        costs = local.costs();
         tracking = Tracking.of(known);
         streamShardLsn =
                 Optional.ofNullable(known)
@@ -82,10 +84,9 @@ final class TableRules {
                         .map(StreamBounds::sinceLsn)
                         .orElse(0L);
         if (known != null) {
+            costs = costs.and(known.schema().key(), known.kept());
             for (SecondaryIndex.Global index : known.kept()) {
-                IndexEntries ofIndex = new IndexEntries(known.schema().key(), index);
-                entries.add(ofIndex);
-                keyNames.addAll(ofIndex.keyNames());
+                keyNames.addAll(new IndexEntries(known.schema().key(), index).keyNames());
             }
         }
     }
@@ -182,19 +183,40 @@ final class TableRules {
         return streamShardLsn <= committedLsn ? streamShardLsn : appliedStreamShardLsn;
     }
 
+    /** Returns the units of each index that a change concerns. */
+    List<IndexUnits> indexUnits(@Nullable StoredItem before, @Nullable StoredItem after) {
+        return costs.isEmpty() ? List.of() : costs.of(itemOf(before), itemOf(after));
+    }
+
+    /**
+     * What a change does to secondary indexes.
+     *
+     * @param units see {@link #indexUnits}
+     * @param local empty where the table has no local index
+     */
+    record IndexEffects(List<IndexUnits> units, Optional<CollectionEffect> local) {
+        boolean concernsGlobalIndex() {
+            for (int i = 0; i < units.size(); i++) {
+                if (!units.get(i).isLocal()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
     /**
      * The command that makes a change, with a change record where a global index is concerned.
      *
-     * @param effect on local indexes; empty where the table has none
      * @param expired whether the item goes since its time to live has passed
      */
     byte[] command(
             Change change,
             @Nullable StoredItem before,
             @Nullable StoredItem after,
-            Optional<CollectionEffect> effect,
+            IndexEffects effects,
             boolean expired) {
-        byte[] command = command(change, before, after, effect);
+        byte[] command = command(change, before, effects);
         return tracking.isNeeded()
                 ? tracking.command(command, trackedOf(before), itemOf(after), expired)
                 : command;
@@ -228,12 +250,9 @@ final class TableRules {
         return stored == null ? null : stored.item();
     }
 
-    private byte[] command(
-            Change change,
-            @Nullable StoredItem before,
-            @Nullable StoredItem after,
-            Optional<CollectionEffect> effect) {
-        boolean recorded = isConcerned(before, after);
+    private byte[] command(Change change, @Nullable StoredItem before, IndexEffects effects) {
+        boolean recorded = effects.concernsGlobalIndex();
+        Optional<CollectionEffect> effect = effects.local();
         if (!recorded && effect.isEmpty()) {
             return CommandCodec.encode(new Command.Changes(List.of(change)));
         }
@@ -244,19 +263,6 @@ final class TableRules {
                 effect.isEmpty()
                         ? changes
                         : new Command.CollectionChanges(changes, recorded, List.of(effect.get())));
-    }
-
-    private boolean isConcerned(@Nullable StoredItem before, @Nullable StoredItem after) {
-        for (IndexEntries index : entries) {
-            if (!entry(index, before).equals(entry(index, after))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static Optional<IndexEntry> entry(IndexEntries index, @Nullable StoredItem stored) {
-        return stored == null ? Optional.empty() : index.of(stored.item());
     }
 
     private Item keysOf(Item item) {

@@ -8,6 +8,7 @@ import dev.stator.core.format.EncodedCommand;
 import dev.stator.core.format.StoreKey;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.partition.PartitionHost.Caller;
+import dev.stator.core.partition.TableRules.IndexEffects;
 import dev.stator.core.store.StoreValue;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Expire;
@@ -311,6 +312,7 @@ final class Writes {
                 }
                 told = answer.inCollectionOf(effect.get().collectionBytes());
             }
+            told = told.withIndexes(rules.indexUnits(queue.image(), image));
             change = Optional.of(change(queue, image, prepare.mark().timestampMicros()));
         }
         byte[] command =
@@ -357,9 +359,10 @@ final class Writes {
         Optional<EncodedCommand> change = Optional.empty();
         if (!nothingThere) {
             Change made = change(queue, image, timestamp);
+            IndexEffects effects = new IndexEffects(rules.indexUnits(before, image), effect);
             change =
                     Optional.of(
-                            EncodedCommand.of(rules.command(made, before, image, effect, false)));
+                            EncodedCommand.of(rules.command(made, before, image, effects, false)));
         }
         byte[] command =
                 CommandCodec.encode(
@@ -419,14 +422,15 @@ final class Writes {
             answerUnchanged(queue, caller, Evaluated.collectionTooLarge(queue.image()));
             return;
         }
+        IndexEffects effects = new IndexEffects(rules.indexUnits(queue.image(), image), effect);
         byte[] command =
                 rules.command(
-                        change(queue, image, timestamp), queue.image(), image, effect, expired);
+                        change(queue, image, timestamp), queue.image(), image, effects, expired);
         if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
             answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;
         }
-        Written answer = changed.answer();
+        Written answer = changed.answer().withIndexes(effects.units());
         PendingWrite write =
                 propose(
                         queue,

@@ -18,6 +18,7 @@ import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.ToRange;
+import dev.stator.core.wire.Quotas;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.KeyRange;
@@ -91,6 +92,11 @@ final class RequestRun implements OperationContext {
     @Override
     public String accountId() {
         return arrival.caller().accountId();
+    }
+
+    @Override
+    public Quotas quotas() {
+        return core.throttling().setting().quotasOf(accountId());
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.agenda.Agenda;
+import dev.stator.core.metering.Meter;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -26,6 +28,7 @@ final class RouterCore {
     private final Agenda agenda = new Agenda();
     private final Backoff backoff;
     private final RetryBudget retries = new RetryBudget();
+    private final Meter meter = new Meter();
     private final Directory directory;
     private final NodeHealth storageHealth;
     private final Attempts asks;
@@ -73,12 +76,20 @@ final class RouterCore {
         return storageNodeIds.contains(node);
     }
 
+    Throttling throttling() {
+        return place.throttling().get();
+    }
+
     Agenda agenda() {
         return agenda;
     }
 
     long nowNanos() {
         return agenda.nowNanos();
+    }
+
+    Meter meter() {
+        return meter;
     }
 
     Directory directory() {

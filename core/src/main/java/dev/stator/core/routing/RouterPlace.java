@@ -1,5 +1,6 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -20,25 +22,27 @@ import java.util.stream.Stream;
  * @param inOneProcess whether the router and all nodes are, so that no node is nearer than another
  * @param tableChanges how often MemDS nodes of this process have learnt of a change of any table;
  *     what the router was told before the last one it asks anew
+ * @param throttling supplies the throttling that is in force
  */
 public record RouterPlace(
         Address address,
         List<ClusterNode> nodes,
         String region,
         boolean inOneProcess,
-        LongSupplier tableChanges) {
+        LongSupplier tableChanges,
+        Supplier<Throttling> throttling) {
     public RouterPlace {
         nodes = nodesFrom(address, nodes);
     }
 
     /** In a cluster of several processes, without MemDS nodes in this one. */
     public RouterPlace(Address address, List<ClusterNode> nodes, String region) {
-        this(address, nodes, region, false, () -> 0);
+        this(address, nodes, region, false, () -> 0, () -> Throttling.OFF);
     }
 
     /** The same where the cluster has these nodes, its own among them. */
     RouterPlace among(List<ClusterNode> present) {
-        return new RouterPlace(address, present, region, inOneProcess, tableChanges);
+        return new RouterPlace(address, present, region, inOneProcess, tableChanges, throttling);
     }
 
     /**

@@ -172,6 +172,7 @@ final class AdminCodec {
             case AdminRequest.RestoreCluster restore -> ClusterRestoreCodec.write(writer, restore);
             case AdminRequest.AboutTransfers about -> TransferCodec.write(writer, about);
             case AdminRequest.AboutJobs about -> RecoveryCodec.write(writer, about);
+            case AdminRequest.AboutThrottling about -> ThrottlingCodec.write(writer, about);
             case AdminRequest.AboutStreamResource about -> write(writer, about);
             case AdminRequest.ListTables(var accountId, var startAfter, int limit) -> {
                 writer.writeByte(LIST_TABLES);
@@ -320,6 +321,7 @@ final class AdminCodec {
             case DESCRIBE_REPLICAS ->
                     new AdminRequest.DescribeReplicas(
                             Fields.readList(reader, 1, Fields::readGroup));
+            case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readRequest(reader);
             case NOTE_EVENT -> new AdminRequest.NoteEvent(reader.readString());
             default -> throw Fields.unknown("kind of admin request", kind);
         };
@@ -520,6 +522,7 @@ final class AdminCodec {
             case AdminResponse.ClusterPlan plan -> ClusterRestoreCodec.write(writer, plan);
             case AdminResponse.Transfers transfers -> TransferCodec.write(writer, transfers);
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
+            case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
             case AdminResponse.Nodes(var nodes) -> writeNodes(writer, nodes);
             case AdminResponse.Groups(var groups, boolean more) -> {
                 writer.writeByte(GROUPS);
@@ -626,6 +629,7 @@ final class AdminCodec {
             case ClusterRestoreCodec.RESPONSE -> ClusterRestoreCodec.readResponse(reader);
             case TransferCodec.TRANSFERS -> TransferCodec.readTransfers(reader);
             case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
+            case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readResponse(reader);
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));
             case NOT_LEADER ->
                     new AdminResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));

@@ -230,6 +230,13 @@ public sealed interface AdminMessage extends Message {
 
         record CancelJob(long id) implements AboutJobs {}
 
+        /** Answered by {@link AdminResponse.ThrottlingInForce}. */
+        sealed interface AboutThrottling extends AdminRequest {}
+
+        record DescribeThrottling() implements AboutThrottling, ReadOnly {}
+
+        record ChangeThrottling(ThrottlingChange change) implements AboutThrottling {}
+
         /** Asks for a stream, also of a table that is no more. */
         record DescribeStream(String accountId, StreamName stream)
                 implements AdminRequest, ReadOnly {}
@@ -362,6 +369,10 @@ public sealed interface AdminMessage extends Message {
 
     /** What auto-admin answers. */
     sealed interface AdminResponse {
+        /** The setting, and the mode that follows from it on the node of auto-admin. */
+        record ThrottlingInForce(ThrottlingMode mode, ThrottlingSetting setting)
+                implements AdminResponse {}
+
         /**
          * A table.
          *

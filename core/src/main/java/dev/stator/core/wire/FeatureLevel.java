@@ -105,6 +105,9 @@ public final class FeatureLevel {
     /** Tables have point-in-time recovery, and jobs restore them. */
     public static final int RESTORES = 9;
 
+    /** Requests can be throttled, and the system group stores the setting for it. */
+    public static final int THROTTLING = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 
@@ -130,6 +133,10 @@ public final class FeatureLevel {
     public static final ApiError NO_RESTORES_YET =
             new ApiError.ContinuousBackupsUnavailable(
                     "Backups are not available before all nodes of the cluster run a version of Stator that has them");
+
+    public static final ApiError NO_THROTTLING_YET =
+            new ApiError.Validation(
+                    "Throttling is not available before all nodes of the cluster run a version of Stator that has it");
 
     public static final ApiError NO_REPLACEMENT_YET =
             new ApiError.Validation(
@@ -208,6 +215,7 @@ public final class FeatureLevel {
                     AdminRequest.RestoreCluster _,
                     AdminRequest.AboutJobs _ ->
                     new AdminResponse.Failed(NO_RESTORES_YET);
+            case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
             case AdminRequest.AboutTransfers _ -> new AdminResponse.Failed(NO_TRANSFERS_YET);
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);

@@ -27,6 +27,7 @@ public sealed interface Message
                 IndexMessage,
                 MembershipMessage,
                 SplitMessage,
+                ThrottlingMessage,
                 MetadataMessage,
                 AdminMessage {
 
@@ -88,6 +89,7 @@ public sealed interface Message
                     MetadataMessage.AskUsage _,
                     MetadataMessage.UsageTold _,
                     AboutSpool _,
+                    ThrottlingMessage _,
                     AdminMessage.AdminCall _ ->
                     role == Address.Role.ADMIN;
         };

@@ -52,6 +52,7 @@ public final class MessageCodec {
     private static final int PARTITION_CALL_WITH_DEADLINE = 40;
     private static final int SCRUB = 41;
     private static final int ARCHIVE = 42;
+    private static final int THROTTLING = 50;
 
     private static final EnumCode<Address.Role> ROLES =
             EnumCode.of(
@@ -169,6 +170,10 @@ public final class MessageCodec {
                 writer.writeByte(INDEX);
                 IndexCodec.write(writer, index);
             }
+            case ThrottlingMessage throttling -> {
+                writer.writeByte(THROTTLING);
+                ThrottlingCodec.write(writer, throttling);
+            }
             case MembershipMessage membership -> {
                 writer.writeByte(MEMBERSHIP);
                 MembershipCodec.write(writer, membership);
@@ -261,6 +266,7 @@ public final class MessageCodec {
             case INDEX -> IndexCodec.read(reader);
             case SCRUB -> new Message.Scrub(ScrubCodec.read(reader));
             case ARCHIVE -> ArchiveCodec.read(reader);
+            case THROTTLING -> ThrottlingCodec.read(reader);
             case SPLIT -> SplitCodec.read(reader);
             case MEMBERSHIP -> MembershipCodec.read(reader);
             default -> throw Fields.unknown("kind of message", kind);

@@ -66,6 +66,8 @@ final class MessageLevels {
                     SplitMessage.HostChild _ ->
                     SPLITS;
             case Message.OrderSpool _, Message.SpoolReported _ -> FeatureLevel.ARCHIVE;
+            case ThrottlingMessage.PushThrottling _, ThrottlingMessage.PeaksSeen _ ->
+                    FeatureLevel.THROTTLING;
             case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };
@@ -120,7 +122,6 @@ final class MessageLevels {
     private static int of(PartitionResponse response) {
         return switch (response) {
             case PartitionResponse.Got _,
-                    PartitionResponse.Written _,
                     PartitionResponse.ConditionFailed _,
                     PartitionResponse.Page _,
                     PartitionResponse.Refused _,
@@ -133,6 +134,8 @@ final class MessageLevels {
                     PartitionResponse.Unavailable _,
                     PartitionResponse.Indeterminate _ ->
                     FIRST;
+            case PartitionResponse.Written written ->
+                    written.indexUnits().isEmpty() ? FIRST : DEADLINES;
             case PartitionResponse.ChangesRead _ -> STREAMS;
             case PartitionResponse.StreamShardEnded _, PartitionResponse.KeptChanges _ ->
                     NODES_JOIN;
@@ -238,6 +241,8 @@ final class MessageLevels {
                     AdminRequest.ListTransfers _,
                     AdminRequest.CancelJob _ ->
                     FeatureLevel.RESTORES;
+            case AdminRequest.DescribeThrottling _, AdminRequest.ChangeThrottling _ ->
+                    FeatureLevel.THROTTLING;
             case AdminRequest.ListPartitions _ -> SPLITS;
             case AdminRequest.DescribeStreamShards _ -> PARTITIONS_APART;
             case AdminRequest.ListStreamTags _,
@@ -286,6 +291,7 @@ final class MessageLevels {
             case AdminResponse.Partitions _ -> SPLITS;
             case AdminResponse.Recovery _, AdminResponse.ClusterPlan _, AdminResponse.Jobs _ ->
                     FeatureLevel.RESTORES;
+            case AdminResponse.ThrottlingInForce _ -> FeatureLevel.THROTTLING;
             case AdminResponse.Transfers _ -> FeatureLevel.RESTORES;
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;

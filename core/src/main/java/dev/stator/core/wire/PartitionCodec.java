@@ -6,6 +6,7 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
+import dev.stator.model.table.TableId;
 import java.util.Optional;
 
 /** What is asked of partitions, and their answers. */
@@ -47,6 +48,7 @@ final class PartitionCodec {
     private static final int STREAM_SHARD_ENDED = 16;
     private static final int MOVED = 17;
     private static final int OVERLOADED = 30;
+    private static final int WRITTEN_WITH_INDEXES = 31;
 
     private PartitionCodec() {}
 
@@ -247,19 +249,7 @@ final class PartitionCodec {
 
     static void write(BinaryWriter writer, PartitionResponse response) {
         switch (response) {
-            case PartitionResponse.Written(
-                            var before,
-                            var after,
-                            int beforeSizeBytes,
-                            int afterSizeBytes,
-                            long collectionBytes) -> {
-                writer.writeByte(WRITTEN);
-                Fields.writeItem(writer, before);
-                Fields.writeItem(writer, after);
-                writer.writeZigzag(beforeSizeBytes);
-                writer.writeZigzag(afterSizeBytes);
-                writer.writeVarint(collectionBytes);
-            }
+            case PartitionResponse.Written written -> write(writer, written);
             case PartitionResponse.ConditionFailed(var item, int sizeBytes) -> {
                 writer.writeByte(CONDITION_FAILED);
                 Fields.writeItem(writer, item);
@@ -313,6 +303,38 @@ final class PartitionCodec {
         }
     }
 
+    private static void write(BinaryWriter writer, PartitionResponse.Written written) {
+        writer.writeByte(written.indexUnits().isEmpty() ? WRITTEN : WRITTEN_WITH_INDEXES);
+        Fields.writeItem(writer, written.before());
+        Fields.writeItem(writer, written.after());
+        writer.writeZigzag(written.beforeSizeBytes());
+        writer.writeZigzag(written.afterSizeBytes());
+        writer.writeVarint(written.collectionBytes());
+        if (!written.indexUnits().isEmpty()) {
+            Fields.writeList(writer, written.indexUnits(), PartitionCodec::write);
+        }
+    }
+
+    private static PartitionResponse.Written readWritten(BinaryReader reader) {
+        return new PartitionResponse.Written(
+                readAnsweredItem(reader),
+                readAnsweredItem(reader),
+                reader.readZigzag32(),
+                reader.readZigzag32(),
+                reader.readVarint());
+    }
+
+    private static void write(BinaryWriter writer, IndexUnits index) {
+        writer.writeString(index.name());
+        writer.writeVarint(index.global().value());
+        writer.writeVarint(index.units());
+    }
+
+    private static IndexUnits readIndexUnits(BinaryReader reader) {
+        return new IndexUnits(
+                reader.readString(), new TableId(reader.readVarint()), reader.readVarint32());
+    }
+
     private static void write(BinaryWriter writer, PartitionResponse.Moved moved) {
         writer.writeByte(MOVED);
         Fields.writeGroup(writer, moved.child());
@@ -341,13 +363,11 @@ final class PartitionCodec {
     static PartitionResponse readResponse(BinaryReader reader) {
         int kind = reader.readByte();
         return switch (kind) {
-            case WRITTEN ->
-                    new PartitionResponse.Written(
-                            readAnsweredItem(reader),
-                            readAnsweredItem(reader),
-                            reader.readZigzag32(),
-                            reader.readZigzag32(),
-                            reader.readVarint());
+            case WRITTEN -> readWritten(reader);
+            case WRITTEN_WITH_INDEXES ->
+                    readWritten(reader)
+                            .withIndexes(
+                                    Fields.readList(reader, 3, PartitionCodec::readIndexUnits));
             case CONDITION_FAILED ->
                     new PartitionResponse.ConditionFailed(
                             readAnsweredItem(reader), reader.readZigzag32());

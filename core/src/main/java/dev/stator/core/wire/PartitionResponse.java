@@ -47,14 +47,25 @@ public sealed interface PartitionResponse {
      *
      * @param collectionBytes the size of the item collection then, where the table has local
      *     secondary indexes; else zero
+     * @param indexUnits what the write costs in each index that it changes. Only a call with a
+     *     deadline is told, since older routers cannot read it
      */
     record Written(
             Optional<Item> before,
             Optional<Item> after,
             int beforeSizeBytes,
             int afterSizeBytes,
-            long collectionBytes)
+            long collectionBytes,
+            List<IndexUnits> indexUnits)
             implements ToWrite {
+        public Written(
+                Optional<Item> before,
+                Optional<Item> after,
+                int beforeSizeBytes,
+                int afterSizeBytes,
+                long collectionBytes) {
+            this(before, after, beforeSizeBytes, afterSizeBytes, collectionBytes, List.of());
+        }
 
         public Written(
                 Optional<Item> before,
@@ -65,7 +76,14 @@ public sealed interface PartitionResponse {
         }
 
         public Written inCollectionOf(long bytes) {
-            return new Written(before, after, beforeSizeBytes, afterSizeBytes, bytes);
+            return new Written(before, after, beforeSizeBytes, afterSizeBytes, bytes, indexUnits);
+        }
+
+        public Written withIndexes(List<IndexUnits> units) {
+            return units.equals(indexUnits)
+                    ? this
+                    : new Written(
+                            before, after, beforeSizeBytes, afterSizeBytes, collectionBytes, units);
         }
     }
 
@@ -74,7 +92,18 @@ public sealed interface PartitionResponse {
 
     /** The request cannot be applied to the item as it is; nothing was changed. */
     record Refused(ApiError error, int sizeBytes)
-            implements ToGet, ToRange, ToWrite, ToFinish, ToReadVersion {}
+            implements ToGet, ToRange, ToWrite, ToFinish, ToReadVersion {
+        /** The partition's bucket is empty. The router names the table for the client. */
+        public static final Refused THROTTLED =
+                new Refused(
+                        new ApiError.ProvisionedThroughputExceeded(
+                                "The throughput of a partition was exceeded.", List.of()),
+                        0);
+
+        public boolean isThrottled() {
+            return equals(THROTTLED);
+        }
+    }
 
     /**
      * The item, if there is one.

@@ -43,6 +43,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage.SplitPartition;
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -97,6 +98,7 @@ public final class SmallWorld {
         public NodeUsage usage = NodeUsage.NONE;
 
         public Optional<ArchivePort> archive = Optional.empty();
+        public ThrottlingSetting throttling = ThrottlingSetting.DEFAULT;
         public JobWorker worker = JobWorker.NONE;
         public boolean hasBuckets;
 
@@ -145,6 +147,11 @@ public final class SmallWorld {
                         @Override
                         public int shardsOfEachTable() {
                             return shards;
+                        }
+
+                        @Override
+                        public void throttlingKnown(ThrottlingSetting setting) {
+                            throttling = setting;
                         }
 
                         @Override

@@ -17,6 +17,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.Quotas;
 import dev.stator.core.wire.TableContents;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
@@ -271,6 +272,11 @@ final class FakeCluster {
         }
 
         @Override
+        public Quotas quotas() {
+            return Quotas.DEFAULT;
+        }
+
+        @Override
         public String operationName() {
             return operationName;
         }
@@ -510,7 +516,8 @@ final class FakeCluster {
                 case AdminRequest.DescribeTable(String account, String name) ->
                         new AdminResponse.Table(existing(name).descriptor, TableContents.NONE);
                 case AdminRequest.DeleteTable(String account, String name) -> delete(name);
-                case AdminRequest.AboutStreamResource _ -> FeatureLevel.answerOfOlder(request);
+                case AdminRequest.AboutStreamResource _, AdminRequest.AboutThrottling _ ->
+                        FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutRecovery _,
                         AdminRequest.RestoreCluster _,
                         AdminRequest.AboutTransfers _,

@@ -1,5 +1,6 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.operations.api.ApiRequest;
@@ -132,6 +133,7 @@ final class LittleCluster {
     private final Router router;
     private long nowMillis = -1_000;
     private long pushes;
+    Throttling throttling = Throttling.OFF;
     private long tableChanges;
 
     /** Whether the router sees what MemDS nodes learn, as in the embedded cluster. */
@@ -164,7 +166,8 @@ final class LittleCluster {
                                 nodes,
                                 "local",
                                 inOneProcess,
-                                () -> tableChanges),
+                                () -> tableChanges,
+                                () -> throttling),
                         limits,
                         42,
                         (request, context) -> scriptOf(request).accept(context),

@@ -103,6 +103,7 @@ final class Described {
                 || (name.equals("timeLeftMillis") && Integer.valueOf(0).equals(value))
                 || (List.of("recovery", "restore", "restored").contains(name) && value == null)
                 || (name.equals("rack") && "".equals(value))
+                || (name.equals("indexUnits") && List.of().equals(value))
                 || (name.equals("usage") && Optional.empty().equals(value));
     }
 

@@ -8,6 +8,7 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A message that goes to a node below its level ends the connection, and all that is on it. */
@@ -36,12 +37,16 @@ class FeatureLevelTest {
                             + " OrderSpool SpoolReported DescribeArchive AdminResponse.Archive"
                             + " Change.Load DescribeRecovery ChangeRecovery RestoreTable RestoreArchivedTable RestoreCluster ClusterPlan ListJobs CancelJob AdminResponse.Recovery AdminResponse.Jobs"
                             + " StartTransfer ListTransfers AdminResponse.Transfers"
+                            + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
+        }
+        if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
+            return FeatureLevel.HIGHEST;
         }
         for (int level = FeatureLevel.HIGHEST; level > FeatureLevel.FIRST; level--) {
             for (String kind : KINDS.get(level - 2).split(" ", -1)) {

@@ -12,6 +12,11 @@ public enum ReadKind {
         this.unitsPerBlock = unitsPerBlock;
     }
 
+    /** Returns the kind of a read outside a transaction. */
+    public static ReadKind of(boolean consistent) {
+        return consistent ? STRONG : EVENTUAL;
+    }
+
     /** Read units for what a strongly consistent read has one for. */
     public double unitsPerBlock() {
         return unitsPerBlock;

@@ -1,5 +1,7 @@
 package dev.stator.model.table;
 
+import dev.stator.model.error.ThrottlingReason.Access;
+
 /**
  * The throughput of a table or of a global secondary index.
  *
@@ -64,5 +66,16 @@ public record Throughput(
     public boolean isDecrease(ProvisionedThroughput wanted) {
         return wanted.readUnits() < provisioned.readUnits()
                 || wanted.writeUnits() < provisioned.writeUnits();
+    }
+
+    /** Returns the same with at least this warm throughput for reads or for writes. */
+    public Throughput warmedTo(Access access, long units) {
+        return new Throughput(
+                provisioned,
+                changes,
+                limits,
+                new ProvisionedThroughput(
+                        Math.max(warm.readUnits(), access == Access.READ ? units : 0),
+                        Math.max(warm.writeUnits(), access == Access.WRITE ? units : 0)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.model.table;
 
+import dev.stator.model.error.ThrottlingReason.Access;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,4 +9,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ThroughputLimits(@Nullable Long readUnits, @Nullable Long writeUnits) {
     public static final ThroughputLimits NONE = new ThroughputLimits(null, null);
+
+    public @Nullable Long units(Access access) {
+        return access == Access.READ ? readUnits : writeUnits;
+    }
 }

@@ -12,6 +12,7 @@ import dev.stator.server.launch.StartException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ITypeConverter;
@@ -67,6 +68,7 @@ final class NodeCommand implements Callable<Integer> {
                             "Join the cluster of the other nodes in the file where this node is in none. The file may list"
                                     + " some of them only.")
                     .build();
+    private final OptionSpec throttling = SharedOptions.throttling();
     private final ScrubOptions scrub = new ScrubOptions();
     private final ArchiveOptions archive = new ArchiveOptions();
     private final OptionSpec newZone =
@@ -110,6 +112,7 @@ final class NodeCommand implements Callable<Integer> {
                         .addOption(newZone)
                         .addOption(role)
                         .addOption(metricsPort)
+                        .addOption(throttling)
                         .addOption(logLevel);
         scrub.addTo(spec);
         archive.addToNode(spec);
@@ -186,6 +189,9 @@ final class NodeCommand implements Callable<Integer> {
                                         addsZone));
         NodeConfig given =
                 read.withScrub(scrub.over(read.scrub()))
+                        .withThrottling(
+                                Objects.requireNonNullElse(
+                                        throttling.getValue(), read.throttling()))
                         .withBuckets(archive.over(read.buckets()))
                         .withArchive(archive.over(read.archive()).checkedForNode());
         return ServerRun.run(

@@ -1,6 +1,8 @@
 package dev.stator.server.cli;
 
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.ThrottlingModes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -63,6 +65,17 @@ final class SharedOptions {
                 .description(
                         "Answer http://127.0.0.1:PORT/metrics with metrics in the text format of"
                                 + " Prometheus; 0 takes any free port. Default: none.")
+                .build();
+    }
+
+    static OptionSpec throttling() {
+        return OptionSpec.builder("--throttling")
+                .type(ThrottlingMode.class)
+                .converters(converter(ThrottlingModes::parse))
+                .paramLabel("MODE")
+                .description(
+                        "provisioned: throttle requests beyond a table's capacity, as the service"
+                                + " does; report: only count them. Default: off.")
                 .build();
     }
 

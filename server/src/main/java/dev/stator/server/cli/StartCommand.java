@@ -7,6 +7,7 @@ import dev.stator.server.config.SeedConfig;
 import dev.stator.server.launch.ServerLauncher;
 import dev.stator.server.launch.StartException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,6 +46,7 @@ final class StartCommand implements Callable<Integer> {
                                     + EmbeddedFlags.DEFAULT_DATA_DIR
                                     + ".")
                     .build();
+    private final OptionSpec throttling = SharedOptions.throttling();
     private final ScrubOptions scrub = new ScrubOptions();
     private final ArchiveOptions archive = new ArchiveOptions();
     private final OptionSpec inMemory =
@@ -91,6 +93,7 @@ final class StartCommand implements Callable<Integer> {
                         .addOption(asLocal)
                         .addOption(config)
                         .addOption(metricsPort)
+                        .addOption(throttling)
                         .addOption(logLevel);
         scrub.addTo(spec);
         archive.addToStart(spec);
@@ -106,7 +109,8 @@ final class StartCommand implements Callable<Integer> {
                         "Flags win over the configuration file, whose keys are host, port, dataDir,"
                                 + " inMemory,",
                         "region, tls, metrics, scrubPeriod, scrubRate, archive, archiveEndpoint,",
-                        "archiveKeyFile, archiveSpool, archiveSize, and credentials or credentialsFile:",
+                        "archiveKeyFile, archiveSpool, archiveSize, throttling, and credentials or",
+                        "credentialsFile:",
                         "",
                         "  port: 8000",
                         "  dataDir: /var/lib/stator        # relative paths start at the file's"
@@ -161,6 +165,8 @@ final class StartCommand implements Callable<Integer> {
         EmbeddedConfig read =
                 file.map(ConfigFile::read).orElseGet(ConfigFile::empty).embedded(flags);
         return read.withScrub(scrub.over(read.scrub()))
+                .withThrottling(
+                        Objects.requireNonNullElse(throttling.getValue(), read.throttling()))
                 .withBuckets(archive.over(read.buckets()))
                 .withArchive(archive.over(read.archive()).checked())
                 .withSeed(

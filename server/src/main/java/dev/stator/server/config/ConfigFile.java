@@ -3,6 +3,7 @@ package dev.stator.server.config;
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeRoles;
+import dev.stator.core.wire.ThrottlingMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -24,9 +25,9 @@ import java.util.Set;
  * The configuration file. One layout serves both commands: {@code stator start} reads {@code host},
  * {@code port}, {@code dataDir} and {@code inMemory}; {@code stator node} reads {@code nodes}, the
  * same on all hosts, {@code featureLevel} and {@code rpcTls}; both read {@code credentials} or
- * {@code credentialsFile}, {@code region}, {@code tls}, {@code metrics}, and the keys of the scrub
- * and the archive. A key of the other command is refused like an unknown one, but is told apart in
- * the message.
+ * {@code credentialsFile}, {@code region}, {@code tls}, {@code metrics}, {@code throttling}, and
+ * the keys of the scrub and the archive. A key of the other command is refused like an unknown one,
+ * but is told apart in the message.
  *
  * <p>Relative paths in the file are taken from the directory that the file is in.
  */
@@ -122,6 +123,7 @@ public final class ConfigFile {
         ClientAccess access = access();
         Optional<Endpoint> metrics = metrics(flags.metricsPort());
         ScrubLimits scrub = scrub();
+        ThrottlingMode throttling = throttling();
         ArchiveSettings archive = archive(top.parsed("archiveSize", ArchiveSettings::mib));
         BucketSettings buckets = BucketSettings.read(top, this::path);
         top.refuseOtherKeys();
@@ -135,6 +137,7 @@ public final class ConfigFile {
         return new EmbeddedConfig(
                         http, dataLocation(flags, dataDir, inMemory.orElse(false)), access, metrics)
                 .withScrub(scrub)
+                .withThrottling(throttling)
                 .withArchive(archive)
                 .withBuckets(buckets);
     }
@@ -188,6 +191,7 @@ public final class ConfigFile {
                 top.integer("featureLevel", FeatureLevel.FIRST, FeatureLevel.HIGHEST);
         Optional<RpcTlsConfig> rpcTls = top.section("rpcTls").map(this::rpcTls);
         ScrubLimits scrub = scrub();
+        ThrottlingMode throttling = throttling();
         ArchiveSettings archive = archive(Optional.empty());
         BucketSettings buckets = BucketSettings.read(top, this::path);
         top.refuseOtherKeys();
@@ -211,7 +215,8 @@ public final class ConfigFile {
                     flags.addsZone(),
                     scrub,
                     archive,
-                    buckets);
+                    buckets,
+                    throttling);
         } catch (ConfigException e) {
             throw new ConfigException(fileName + ": " + e.line());
         }
@@ -256,6 +261,10 @@ public final class ConfigFile {
         if (node.http().equals(node.rpc())) {
             throw section.refuse("http", node.http() + " is also the node's address for rpc");
         }
+    }
+
+    private ThrottlingMode throttling() {
+        return top.parsed("throttling", ThrottlingModes::parse).orElse(ThrottlingMode.OFF);
     }
 
     private ScrubLimits scrub() {

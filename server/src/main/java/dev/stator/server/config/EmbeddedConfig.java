@@ -1,6 +1,7 @@
 package dev.stator.server.config;
 
 import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.wire.ThrottlingMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +21,8 @@ public record EmbeddedConfig(
         boolean asDynamoDbLocal,
         ScrubLimits scrub,
         ArchiveSettings archive,
-        BucketSettings buckets) {
+        BucketSettings buckets,
+        ThrottlingMode throttling) {
     /** The zones of the embedded cluster, one storage node in each. */
     public static final List<String> ZONES = List.of("a", "b", "c");
 
@@ -39,32 +41,75 @@ public record EmbeddedConfig(
                 false,
                 ScrubLimits.DEFAULT,
                 ArchiveSettings.NONE,
-                BucketSettings.NONE);
+                BucketSettings.NONE,
+                ThrottlingMode.OFF);
     }
 
     /** The same with other tables and items to begin with. */
     public EmbeddedConfig withSeed(Optional<SeedConfig> other) {
         return new EmbeddedConfig(
-                http, data, access, metrics, other, asDynamoDbLocal, scrub, archive, buckets);
+                http,
+                data,
+                access,
+                metrics,
+                other,
+                asDynamoDbLocal,
+                scrub,
+                archive,
+                buckets,
+                throttling);
     }
 
     public EmbeddedConfig withDynamoDbLocal(boolean as) {
-        return new EmbeddedConfig(http, data, access, metrics, seed, as, scrub, archive, buckets);
+        return new EmbeddedConfig(
+                http, data, access, metrics, seed, as, scrub, archive, buckets, throttling);
     }
 
     public EmbeddedConfig withScrub(ScrubLimits limits) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, asDynamoDbLocal, limits, archive, buckets);
+                http,
+                data,
+                access,
+                metrics,
+                seed,
+                asDynamoDbLocal,
+                limits,
+                archive,
+                buckets,
+                throttling);
     }
 
     public EmbeddedConfig withArchive(ArchiveSettings settings) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, asDynamoDbLocal, scrub, settings, buckets);
+                http,
+                data,
+                access,
+                metrics,
+                seed,
+                asDynamoDbLocal,
+                scrub,
+                settings,
+                buckets,
+                throttling);
     }
 
     public EmbeddedConfig withBuckets(BucketSettings settings) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, asDynamoDbLocal, scrub, archive, settings);
+                http,
+                data,
+                access,
+                metrics,
+                seed,
+                asDynamoDbLocal,
+                scrub,
+                archive,
+                settings,
+                throttling);
+    }
+
+    public EmbeddedConfig withThrottling(ThrottlingMode mode) {
+        return new EmbeddedConfig(
+                http, data, access, metrics, seed, asDynamoDbLocal, scrub, archive, buckets, mode);
     }
 
     /** Returns the name of a zone's directory within the data directory. */

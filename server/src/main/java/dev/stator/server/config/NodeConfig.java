@@ -1,6 +1,7 @@
 package dev.stator.server.config;
 
 import dev.stator.core.node.port.ScrubLimits;
+import dev.stator.core.wire.ThrottlingMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +27,8 @@ public record NodeConfig(
         boolean addsZone,
         ScrubLimits scrub,
         ArchiveSettings archive,
-        BucketSettings buckets) {
+        BucketSettings buckets,
+        ThrottlingMode throttling) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -54,7 +56,8 @@ public record NodeConfig(
                 false,
                 ScrubLimits.DEFAULT,
                 ArchiveSettings.NONE,
-                BucketSettings.NONE);
+                BucketSettings.NONE,
+                ThrottlingMode.OFF);
     }
 
     public NodeConfig withScrub(ScrubLimits limits) {
@@ -69,7 +72,8 @@ public record NodeConfig(
                 addsZone,
                 limits,
                 archive,
-                buckets);
+                buckets,
+                throttling);
     }
 
     public NodeConfig withArchive(ArchiveSettings settings) {
@@ -84,7 +88,8 @@ public record NodeConfig(
                 addsZone,
                 scrub,
                 settings,
-                buckets);
+                buckets,
+                throttling);
     }
 
     public NodeConfig withBuckets(BucketSettings settings) {
@@ -99,7 +104,24 @@ public record NodeConfig(
                 addsZone,
                 scrub,
                 archive,
-                settings);
+                settings,
+                throttling);
+    }
+
+    public NodeConfig withThrottling(ThrottlingMode mode) {
+        return new NodeConfig(
+                name,
+                nodes,
+                access,
+                metrics,
+                featureLevel,
+                rpcTls,
+                whenEmpty,
+                addsZone,
+                scrub,
+                archive,
+                buckets,
+                mode);
     }
 
     /** The node that this process is. */

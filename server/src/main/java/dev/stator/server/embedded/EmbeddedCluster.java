@@ -29,6 +29,7 @@ import dev.stator.server.node.ProcessMemory;
 import dev.stator.server.node.ShardCount;
 import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.JobPorts;
+import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;
@@ -59,6 +60,7 @@ public final class EmbeddedCluster implements RunningServer {
     private final ZoneDirectories zones;
     private final ProcessArchive archive;
     private final Optional<Buckets> buckets;
+    private final KnownThrottling throttling;
     private final IndexProgress indexes = new IndexProgress();
     private final LocalTransport transport = new LocalTransport();
     private final SharedClock clock = new SharedClock();
@@ -78,6 +80,7 @@ public final class EmbeddedCluster implements RunningServer {
                         config.data() instanceof DataLocation.Directory);
         this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofEmbedded(config.archive(), config.data(), memory);
+        this.throttling = new KnownThrottling(config.throttling());
         this.zones = new ZoneDirectories(config.data());
         Thread loader =
                 Thread.ofPlatform()
@@ -95,7 +98,8 @@ public final class EmbeddedCluster implements RunningServer {
                             config.access(),
                             true,
                             transport,
-                            () -> RouterClocks.of(clock.get()));
+                            () -> RouterClocks.of(clock.get()),
+                            throttling);
             transport.routeRoutersTo(routers);
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =
@@ -199,7 +203,8 @@ public final class EmbeddedCluster implements RunningServer {
                 memory,
                 scrub,
                 archive,
-                new JobPorts(routers.loads(watchLoop), buckets));
+                new JobPorts(routers.loads(watchLoop), buckets),
+                throttling);
     }
 
     private void addMetrics(MetricSnapshots.Builder all) {

@@ -19,6 +19,7 @@ import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.FreeSpace;
 import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.JobPorts;
+import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
@@ -69,7 +70,8 @@ final class EmbeddedNodes implements AutoCloseable {
             MemoryBudget memory,
             ScrubLimits scrub,
             ProcessArchive archive,
-            JobPorts jobs) {}
+            JobPorts jobs,
+            KnownThrottling throttling) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -182,7 +184,8 @@ final class EmbeddedNodes implements AutoCloseable {
                         shared.memory(),
                         shared.scrub(),
                         Optional.of(shared.archive().accessOf(genesis.clusterId())),
-                        shared.jobs());
+                        shared.jobs(),
+                        shared.throttling());
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

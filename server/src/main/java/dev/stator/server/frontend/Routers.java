@@ -1,5 +1,6 @@
 package dev.stator.server.frontend;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ListTablesRequest;
@@ -64,6 +65,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private final boolean inOneProcess;
     private final Transport transport;
     private final Supplier<RouterClocks> clocks;
+    private final Supplier<Throttling> throttling;
 
     /** Counts the changes of tables that the MemDS nodes of this process have received. */
     private final AtomicLong tableChanges = new AtomicLong();
@@ -82,13 +84,15 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             ClientAccess access,
             boolean inOneProcess,
             Transport transport,
-            Supplier<RouterClocks> clocks) {
+            Supplier<RouterClocks> clocks,
+            Supplier<Throttling> throttling) {
         this.node = node;
         this.cluster = cluster;
         this.access = access;
         this.inOneProcess = inOneProcess;
         this.transport = transport;
         this.clocks = clocks;
+        this.throttling = throttling;
     }
 
     /** Passes a new list of nodes to all routers. Any thread may call it. */
@@ -159,7 +163,9 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                         cluster,
                         access.regionName(),
                         inOneProcess,
-                        tableChanges::get);
+                        tableChanges::get,
+                        // The seed is loaded before any client is served.
+                        instance == SEED ? () -> Throttling.UNAVAILABLE : throttling);
         return byInstance.computeIfAbsent(
                 instance, _ -> new RouterRunner(place, transport, loop, clocks.get()));
     }

@@ -40,6 +40,7 @@ import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.api.ScrubsResponse;
 import dev.stator.core.operations.api.TagResourceResponse;
+import dev.stator.core.operations.api.ThrottlingResponse;
 import dev.stator.core.operations.api.TransactGetItemsResponse;
 import dev.stator.core.operations.api.TransactWriteItemsResponse;
 import dev.stator.core.operations.api.TransferResponse;
@@ -94,6 +95,11 @@ final class OperationCodecs {
                 ArchiveCodec::read,
                 ArchiveResponse.class,
                 ArchiveCodec::write);
+        add(
+                Operation.CONFIGURE_THROTTLING,
+                ThrottlingCodec::read,
+                ThrottlingResponse.class,
+                ThrottlingCodec::write);
         add(Operation.DRAIN_NODE, NodesCodec::readDrain, NodesResponse.class, NodesCodec::write);
         add(Operation.REMOVE_NODE, NodesCodec::readRemove, NodesResponse.class, NodesCodec::write);
         add(

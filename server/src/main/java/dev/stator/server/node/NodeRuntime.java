@@ -1,5 +1,6 @@
 package dev.stator.server.node;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
@@ -482,6 +483,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public void systemLeadership(boolean leads, long ballotRound) {
         control.systemLeadership(leads, ballotRound);
+    }
+
+    @Override
+    public Throttling throttling() {
+        return plan.throttling().get();
     }
 
     @Override

@@ -48,6 +48,7 @@ import dev.stator.server.rpc.RpcTransport;
 import dev.stator.server.rpc.WallClocks;
 import dev.stator.server.runtime.ClusterNews;
 import dev.stator.server.runtime.JobPorts;
+import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.server.runtime.MonotonicClock;
 import dev.stator.server.runtime.NodePlan;
 import dev.stator.server.runtime.RouterCaches;
@@ -191,6 +192,7 @@ final class NodeProcess implements RunningServer {
                         new Losses());
         parts.push(transport);
         toOthers = Optional.of(transport);
+        KnownThrottling throttling = new KnownThrottling(config.throttling(), levels::inForce);
         Routers own =
                 new Routers(
                         self,
@@ -201,9 +203,10 @@ final class NodeProcess implements RunningServer {
                                 sendOfRouter(
                                         FeatureLevel.ofRouter(envelope, levels.inForce()),
                                         transport),
-                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis));
+                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
+                        throttling);
         routers = Optional.of(own);
-        News news = new News(levels, transport, nodes, clocks);
+        News news = new News(levels, transport, nodes, clocks, throttling);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
         restorable = Optional.empty();
         parts.push(runtime);
@@ -237,7 +240,7 @@ final class NodeProcess implements RunningServer {
             NodeFiles files,
             Transport transport,
             Routers own,
-            ClusterNews news,
+            News news,
             NodeThreads threads)
             throws IOException {
         return new NodeRuntime(
@@ -251,6 +254,7 @@ final class NodeProcess implements RunningServer {
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
                                 memory)
                         .with(news)
+                        .with(news.throttling())
                         .with(config.scrub())
                         .withArchive(
                                 archive.map(opened -> opened.accessOf(genesis.clusterId())),
@@ -337,7 +341,11 @@ final class NodeProcess implements RunningServer {
     }
 
     private record News(
-            AnnouncedLevels levels, RpcTransport transport, KnownNodes nodes, WallClocks clocks)
+            AnnouncedLevels levels,
+            RpcTransport transport,
+            KnownNodes nodes,
+            WallClocks clocks,
+            KnownThrottling throttling)
             implements ClusterNews {
         @Override
         public boolean mayLead() {

@@ -14,6 +14,8 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.NodeId;
 import dev.stator.server.transport.Transport;
@@ -73,6 +75,7 @@ public final class ControlRunner implements EventLoop.Owner {
                         transport::send,
                         new Host(
                                 plan.news(),
+                                plan.throttling(),
                                 usage,
                                 changes,
                                 replicas,
@@ -95,6 +98,7 @@ public final class ControlRunner implements EventLoop.Owner {
 
     private record Host(
             ClusterNews news,
+            KnownThrottling throttling,
             UsageGauge gauge,
             GroupChanges changes,
             OwnReplicas replicas,
@@ -128,6 +132,16 @@ public final class ControlRunner implements EventLoop.Owner {
         @Override
         public void keyNamed(TableDescriptor table) {
             ControlRunner.keyNamed(table);
+        }
+
+        @Override
+        public ThrottlingMode configuredThrottling() {
+            return throttling.configured();
+        }
+
+        @Override
+        public void throttlingKnown(ThrottlingSetting setting) {
+            throttling.take(setting);
         }
 
         @Override

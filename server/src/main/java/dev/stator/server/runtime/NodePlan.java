@@ -2,6 +2,7 @@ package dev.stator.server.runtime;
 
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ArchiveAccess;
@@ -30,7 +31,8 @@ public record NodePlan(
         MemoryBudget memory,
         ScrubLimits scrub,
         Optional<ArchiveAccess> archive,
-        JobPorts jobs) {
+        JobPorts jobs,
+        KnownThrottling throttling) {
 
     public NodePlan {
         founders = List.copyOf(founders);
@@ -57,25 +59,65 @@ public record NodePlan(
                 memory,
                 ScrubLimits.DEFAULT,
                 Optional.empty(),
-                JobPorts.NONE);
+                JobPorts.NONE,
+                new KnownThrottling(ThrottlingMode.OFF));
     }
 
     public NodePlan with(ClusterNews others) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, others, memory, scrub,
-                archive, jobs);
+                name,
+                self,
+                founders,
+                shards,
+                timing,
+                caches,
+                indexes,
+                others,
+                memory,
+                scrub,
+                archive,
+                jobs,
+                throttling);
     }
 
     public NodePlan with(ScrubLimits limits) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, limits,
-                archive, jobs);
+                name,
+                self,
+                founders,
+                shards,
+                timing,
+                caches,
+                indexes,
+                news,
+                memory,
+                limits,
+                archive,
+                jobs,
+                throttling);
+    }
+
+    public NodePlan with(KnownThrottling known) {
+        return new NodePlan(
+                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, archive,
+                jobs, known);
     }
 
     public NodePlan withArchive(Optional<ArchiveAccess> access, JobPorts port) {
         return new NodePlan(
-                name, self, founders, shards, timing, caches, indexes, news, memory, scrub, access,
-                port);
+                name,
+                self,
+                founders,
+                shards,
+                timing,
+                caches,
+                indexes,
+                news,
+                memory,
+                scrub,
+                access,
+                port,
+                throttling);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.node.StorageShard;
@@ -118,6 +119,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
         default boolean diskIsExhausted() {
             return false;
+        }
+
+        default Throttling throttling() {
+            return Throttling.OFF;
         }
 
         default boolean mayLead() {
@@ -382,6 +387,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public Optional<SpoolPort> spool() {
         return node.spool().map(spool -> new ShardSpool(spool, scrub.orElseThrow(), this::resume));
+    }
+
+    @Override
+    public Throttling throttling() {
+        return node.throttling();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
@@ -141,6 +142,18 @@ class StatorCommandTest {
         assertThat(out()).contains("http://127.0.0.1:9464/metrics");
         execute("start");
         assertThat(launcher.metrics).isEmpty();
+    }
+
+    @Test
+    void theFlagOfThrottlingWinsOverItsKey(@TempDir Path dir) throws Exception {
+        String file = Files.writeString(dir.resolve("s.yaml"), "throttling: report").toString();
+
+        assertThat(execute("start", "--config", file)).isZero();
+        assertThat(Objects.requireNonNull(launcher.embedded).throttling())
+                .isEqualTo(ThrottlingMode.REPORT);
+        assertThat(execute("start", "--config", file, "--throttling=provisioned")).isZero();
+        assertThat(Objects.requireNonNull(launcher.embedded).throttling())
+                .isEqualTo(ThrottlingMode.PROVISIONED);
     }
 
     @Test

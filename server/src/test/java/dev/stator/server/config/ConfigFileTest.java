@@ -295,6 +295,7 @@ class ConfigFileTest {
                 "port: {a: 1}               | 1: port: expected a single value",
                 "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, metrics, scrubPeriod, scrubRate",
                 "scrubPeriod: 0s | 1: scrubPeriod: '0s' is not a period from 1s to 365d",
+                "throttling: on | 1: throttling: 'on' is not one of off, report, provisioned",
                 "scrubRate: fast | 1: scrubRate: 'fast' is not a number of MiB per second",
                 "~host: a\nhost: b~         | 2: the key 'host' is given twice",
                 "host: a/b                  | 1: host: 'a/b' is not a host name or an IP address",

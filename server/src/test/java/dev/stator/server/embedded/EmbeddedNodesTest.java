@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.server.archive.ProcessArchive;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.DataLocation;
@@ -12,6 +13,7 @@ import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.node.LocalTransport;
 import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.JobPorts;
+import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.server.runtime.LoopThread;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;
@@ -37,7 +39,8 @@ class EmbeddedNodesTest {
                                 ArchiveSettings.NONE,
                                 new DataLocation.InMemory(),
                                 MemoryBudget.ofProcess(3)),
-                        JobPorts.NONE);
+                        JobPorts.NONE,
+                        new KnownThrottling(ThrottlingMode.OFF));
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

@@ -7,6 +7,7 @@ import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.BucketSettings;
@@ -161,7 +162,8 @@ class DiskReplacementTest {
                         false,
                         ScrubLimits.DEFAULT,
                         ArchiveSettings.NONE,
-                        BucketSettings.NONE);
+                        BucketSettings.NONE,
+                        ThrottlingMode.OFF);
         return run(config, empty);
     }
 

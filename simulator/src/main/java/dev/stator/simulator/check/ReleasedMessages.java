@@ -191,8 +191,9 @@ final class ReleasedMessages {
 
     private static int ofResponse(PartitionResponse response) {
         return switch (response) {
+            case PartitionResponse.Written written ->
+                    written.indexUnits().isEmpty() ? 1 : UNRELEASED;
             case PartitionResponse.Got _,
-                    PartitionResponse.Written _,
                     PartitionResponse.ConditionFailed _,
                     PartitionResponse.Page _,
                     PartitionResponse.Refused _,

@@ -11,6 +11,8 @@ import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.Optional;
@@ -101,6 +103,16 @@ final class AdminProcess {
             return process.node().cluster().isAtEase()
                     ? AT_EASE
                     : USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
+        }
+
+        @Override
+        public ThrottlingMode configuredThrottling() {
+            return process.node().cluster().configuredThrottling().mode();
+        }
+
+        @Override
+        public void throttlingKnown(ThrottlingSetting setting) {
+            process.know(setting);
         }
 
         @Override

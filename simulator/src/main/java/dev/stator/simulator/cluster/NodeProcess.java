@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.jobs.LoadPort;
@@ -14,6 +15,7 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.ReplicaDescriptor;
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -71,6 +73,7 @@ final class NodeProcess implements ArchiveHost {
     private final AdminProcess admin;
     private final RouterProcess router;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
     private boolean alive = true;
     private boolean started;
     private boolean paused;
@@ -129,6 +132,18 @@ final class NodeProcess implements ArchiveHost {
 
     private static List<NodeId> ids(NodeList nodes) {
         return nodes.nodes().stream().map(ClusterNode::node).toList();
+    }
+
+    Throttling throttling() {
+        Throttling configured = node.cluster().configuredThrottling();
+        return (setting.version() == 0 ? configured : Throttling.of(configured.mode(), setting))
+                .atLevel(node.cluster().versions().inForceAt(node));
+    }
+
+    void know(ThrottlingSetting told) {
+        if (told.version() > setting.version()) {
+            setting = told;
+        }
     }
 
     /** The cluster has these nodes from now on. */

@@ -59,7 +59,8 @@ final class RouterProcess {
                         process.node().known().nodes(),
                         REGION,
                         false,
-                        process.tableNews()::changes);
+                        process.tableNews()::changes,
+                        process::throttling);
         this.router =
                 new Router(
                         place,

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
@@ -638,6 +639,11 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
     @Override
     public long storeBehindNanos() {
         return process.storeProcess().behindNanos();
+    }
+
+    @Override
+    public Throttling throttling() {
+        return process.throttling();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.metadata.Members;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.Address;
@@ -106,6 +107,7 @@ public final class SimulatedCluster {
     private final Versions versions = new Versions(this);
     private final MessageWatch watch;
     private final NodeList founders;
+    private Throttling throttling = Throttling.OFF;
     private int partitionsMax;
     private boolean filesFail = true;
     private boolean atEase;
@@ -462,5 +464,14 @@ public final class SimulatedCluster {
                 network.notice(router, ended, () -> other.disconnected(ended));
             }
         }
+    }
+
+    /** Sets the throttling of every node that has not been told of a setting by auto-admin. */
+    public void throttle(Throttling configured) {
+        throttling = configured;
+    }
+
+    Throttling configuredThrottling() {
+        return throttling;
     }
 }

@@ -10,6 +10,7 @@ import dev.stator.tools.report.JobTable;
 import dev.stator.tools.report.NodeTable;
 import dev.stator.tools.report.PartitionTable;
 import dev.stator.tools.report.ScrubTable;
+import dev.stator.tools.report.ThrottlingTable;
 import dev.stator.tools.report.WantedScrub;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -52,6 +53,7 @@ final class AdminCommand {
                         .addSubcommand("partitions", new Partitions().commandLine())
                         .addSubcommand("scrub", new Scrub().commandLine())
                         .addSubcommand("archive", new Archive().commandLine())
+                        .addSubcommand("throttling", new Throttling().commandLine())
                         .addSubcommand("events", new Events().commandLine())
                         .addSubcommand("jobs", new Jobs().commandLine())
                         .addSubcommand("restore", new Restore().commandLine())
@@ -346,6 +348,32 @@ final class AdminCommand {
         @Override
         String forPeople(String answer) {
             return ArchiveTable.of(answer);
+        }
+    }
+
+    private final class Throttling extends Question {
+        private final ThrottlingOptions options = new ThrottlingOptions();
+
+        Throttling() {
+            super(
+                    "throttling",
+                    "Shows or changes throttling: its mode, its limits, and the quotas of accounts.");
+            options.addTo(spec());
+        }
+
+        @Override
+        String operation() {
+            return "ConfigureThrottling";
+        }
+
+        @Override
+        String body() {
+            return options.body();
+        }
+
+        @Override
+        String forPeople(String answer) {
+            return ThrottlingTable.of(answer);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.context;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.memds.MemDsFeed;
 import dev.stator.core.autoadmin.records.ClusterRecords;
@@ -182,6 +183,12 @@ public final class AdminContext {
 
     public Journal journal() {
         return journal;
+    }
+
+    /** Returns the throttling that is in force, by the records and this node's configuration. */
+    public Throttling throttling() {
+        return Throttling.of(host().configuredThrottling(), records.throttling())
+                .atLevel(records.level());
     }
 
     /** Returns the node's display name, also for recently removed nodes. */

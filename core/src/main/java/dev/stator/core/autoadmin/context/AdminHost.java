@@ -7,6 +7,8 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeUsage;
+import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableDescriptor;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +35,14 @@ public interface AdminHost {
 
     /** Called periodically with the list of nodes, which may be slightly out of date. */
     default void nodesKnown(NodeList nodes) {}
+
+    /** Returns the mode of the node's configuration, which applies unless the setting has one. */
+    default ThrottlingMode configuredThrottling() {
+        return ThrottlingMode.OFF;
+    }
+
+    /** Called periodically with the setting of throttling, which may be out of date. */
+    default void throttlingKnown(ThrottlingSetting setting) {}
 
     /** Called with the text of each cluster event, for the process's log. */
     default void happened(String event) {}

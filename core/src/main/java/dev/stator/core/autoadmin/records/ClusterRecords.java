@@ -6,6 +6,7 @@ import dev.stator.core.wire.Job;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.replication.Invariants;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class ClusterRecords {
     private final TableRecords tables;
     private final SystemRecord<ClusterLevel> level;
     private final SystemRecord<NodeList> nodes;
+    private final SystemRecord<ThrottlingSetting> throttling;
     private final SystemRecord<EventList> events;
     private final SystemRecord<EpochRecord> epoch;
     private final SystemRecord<JobList> jobs;
@@ -69,6 +71,7 @@ public final class ClusterRecords {
                         this::counters);
         level = new SystemRecord<>(SystemItems.LEVEL_FORMAT, partition, writer);
         nodes = new SystemRecord<>(SystemItems.nodesFormat(founders), partition, writer);
+        throttling = new SystemRecord<>(ThrottlingItem.FORMAT, partition, writer);
         events = new SystemRecord<>(SystemItems.EVENTS_FORMAT, partition, writer);
         epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
         jobs = new SystemRecord<>(JobList.FORMAT, partition, writer);
@@ -95,6 +98,10 @@ public final class ClusterRecords {
 
     public NodeList nodes() {
         return nodes.value();
+    }
+
+    public ThrottlingSetting throttling() {
+        return throttling.value();
     }
 
     public EventList events() {
@@ -179,7 +186,7 @@ public final class ClusterRecords {
                         read -> {
                             Counters reservedBefore = reserved.value();
                             loadAtOnce(
-                                    List.of(level, nodes, events, jobs, reserved),
+                                    List.of(level, nodes, throttling, events, jobs, reserved),
                                     () -> {
                                         // The reserved identifiers stay usable unless another write
                                         // has moved the counters.
@@ -255,6 +262,10 @@ public final class ClusterRecords {
 
     public void replace(NodeList before, NodeList after, Consumer<Commit> then) {
         nodes.replace(before, after, then);
+    }
+
+    public void replace(ThrottlingSetting before, ThrottlingSetting after, Consumer<Commit> then) {
+        throttling.replace(before, after, then);
     }
 
     public void replace(EventList before, EventList after, Consumer<Commit> then) {

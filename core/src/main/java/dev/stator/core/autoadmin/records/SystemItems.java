@@ -55,6 +55,8 @@ import org.jspecify.annotations.Nullable;
  * pk "archive"  sk "epoch"             Epoch, SinceMillis, Cause, HasManifest, Tokens
  *                                      (EpochRecord), RecordVersion, WriteId; from level 9 on
  * pk "jobs"     sk "cluster"           Jobs (JobList), RecordVersion, WriteId; from level 9 on
+ * pk "throttling" sk "cluster"         Setting (ThrottlingSetting), RecordVersion, WriteId; from
+ *                                      level 9 on, once an operator has changed it
  * pk "counter"  sk "ids"               NextTable, NextGroup, RecordVersion, WriteId
  * </pre>
  *

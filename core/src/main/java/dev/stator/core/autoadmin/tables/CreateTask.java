@@ -69,7 +69,7 @@ final class CreateTask extends TableTask {
         if (tables().tablesOf(wanted.accountId()).size() >= AdminErrors.MAX_TABLES_PER_ACCOUNT) {
             return Optional.of(AdminErrors.TOO_MANY_TABLES);
         }
-        return mayChangeOneMore() ? Optional.empty() : Optional.of(AdminErrors.TOO_MANY_CHANGING);
+        return mayChangeOneMore() ? aboveQuota(wanted) : Optional.of(AdminErrors.TOO_MANY_CHANGING);
     }
 
     private ApiError nameTaken(TableRecord existing) {

@@ -1,9 +1,14 @@
 package dev.stator.core.autoadmin.tables;
 
+import dev.stator.core.admission.QuotaRules;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ClientTask;
+import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A client's change of a table whose answer waits until the table's works have completed it. */
@@ -20,6 +25,21 @@ abstract class TableTask extends ClientTask {
         return works.mayChangeOneMore();
     }
 
+    /** Returns why the account's quotas forbid the table as it is wanted. */
+    final Optional<ApiError> aboveQuota(TableDescriptor wanted) {
+        return QuotaRules.refusal(
+                context().throttling(),
+                wanted,
+                tables().tablesOf(wanted.accountId()).stream().map(TableRecord::table));
+    }
+
+    /**
+     * Returns true for a change that routers must know, although no work follows from the record.
+     */
+    boolean needsAnnouncement() {
+        return false;
+    }
+
     /** Returns false for a change that is in effect as soon as it is committed. */
     boolean takesEffectLater() {
         return true;
@@ -27,7 +47,10 @@ abstract class TableTask extends ClientTask {
 
     @Override
     protected final void answerWhenInEffect(TableId table, Runnable answer) {
-        if (takesEffectLater()) {
+        if (needsAnnouncement()) {
+            works.announce(table);
+        }
+        if (needsAnnouncement() || takesEffectLater()) {
             works.answerWhenDone(table, arrivedNanos(), answer);
         } else {
             answer.run();

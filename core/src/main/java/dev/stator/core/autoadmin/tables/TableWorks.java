@@ -27,7 +27,10 @@ final class TableWorks {
         /** Creates or deletes an index, completes a restore, or deletes the table. */
         STRUCTURE,
         UPDATE,
-        DEFINITION
+        DEFINITION,
+
+        /** Waits until all routers know a change that needs no other work. */
+        ANNOUNCEMENT
     }
 
     private final AdminContext context;
@@ -68,8 +71,36 @@ final class TableWorks {
         releaseIfDone(table);
     }
 
+    /** Holds the table's answers until no router uses the state before its last change. */
+    void announce(TableId table) {
+        Announcement announcement = new Announcement(context, table);
+        begin(
+                table,
+                Kind.ANNOUNCEMENT,
+                new Work() {
+                    @Override
+                    public void advance() {
+                        if (announcement.isKnown()) {
+                            context.next(() -> endAnnouncement(table, this));
+                        }
+                    }
+
+                    @Override
+                    public boolean isFor(TableRecord record) {
+                        return true;
+                    }
+                });
+    }
+
+    private void endAnnouncement(TableId table, Work work) {
+        if (work.equals(of(table).get(Kind.ANNOUNCEMENT))) {
+            end(table, Kind.ANNOUNCEMENT);
+            releaseIfDone(table);
+        }
+    }
+
     private void releaseIfDone(TableId table) {
-        if (!isChanging(table) && !has(table, Kind.DEFINITION)) {
+        if (!isChanging(table) && !has(table, Kind.DEFINITION) && !has(table, Kind.ANNOUNCEMENT)) {
             answers.release(table);
         }
     }

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.tables;
 
+import dev.stator.core.admission.ThrottlingTag;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
 import dev.stator.core.autoadmin.records.Commit;
@@ -9,6 +10,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest.UpdateTable;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.TableDescriptor;
@@ -59,6 +61,11 @@ final class UpdateTask extends TableTask {
                 TableChanges.apply(table, request.change(), context().wallMillis());
         if (wanted.equals(table)) {
             endUnchanged(context().descriptions().of(takesTime() ? updating(table) : table));
+            return;
+        }
+        Optional<ApiError> aboveQuota = aboveQuota(wanted);
+        if (aboveQuota.isPresent()) {
+            fail(aboveQuota.get());
             return;
         }
         List<Long> switches = switches(before, wanted);
@@ -129,8 +136,16 @@ final class UpdateTask extends TableTask {
         return table.withStatus(TableStatus.UPDATING);
     }
 
+    /** Routers throttle by one tag. */
+    @Override
+    boolean needsAnnouncement() {
+        return request.change() instanceof TableChange.Tags(var set, var removed)
+                && (set.containsKey(ThrottlingTag.KEY) || removed.contains(ThrottlingTag.KEY));
+    }
+
     /**
-     * Tags and deletion protection concern only auto-admin, so they are in effect once committed.
+     * Other tags and deletion protection concern only auto-admin, so they are in effect once
+     * committed.
      */
     @Override
     boolean takesEffectLater() {

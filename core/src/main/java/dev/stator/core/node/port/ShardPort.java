@@ -1,5 +1,6 @@
 package dev.stator.core.node.port;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.partition.PartitionHost.Collector;
 import dev.stator.core.partition.PartitionHost.Urgency;
@@ -250,6 +251,11 @@ public interface ShardPort {
     /** Returns empty if the node has no archive. */
     default Optional<SpoolPort> spool() {
         return Optional.empty();
+    }
+
+    /** Returns the throttling that is in force. It is cheap enough to ask for each request. */
+    default Throttling throttling() {
+        return Throttling.OFF;
     }
 
     /** Returns whether this node may lead groups. */

@@ -35,6 +35,7 @@ import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -505,14 +506,20 @@ public final class ReplicaStorage implements PartitionHost {
             own.answered(response);
             return;
         }
-        if (!(caller instanceof RemoteCaller(Address address, long callId, var _, var _))) {
+        if (!(caller
+                instanceof
+                RemoteCaller(Address address, long callId, boolean hasDeadline, var _))) {
             throw new IllegalArgumentException("not a caller of this replica");
         }
         if (response instanceof PartitionResponse.Written
                 || response instanceof PartitionResponse.Finished) {
             replica.indexes().tellProgress();
         }
-        shard.send(address, new Message.PartitionAnswer(callId, response));
+        PartitionResponse told =
+                !hasDeadline && response instanceof PartitionResponse.Written written
+                        ? written.withIndexes(List.of())
+                        : response;
+        shard.send(address, new Message.PartitionAnswer(callId, told));
     }
 
     @Override

@@ -47,6 +47,7 @@ public sealed interface ApiRequest
                 ListScrubsRequest,
                 ListEventsRequest,
                 DescribeArchiveRequest,
+                ConfigureThrottlingRequest,
                 DrainNodeRequest,
                 RemoveNodeRequest,
                 ReplaceNodeRequest,

@@ -11,6 +11,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.Quotas;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
@@ -51,6 +52,11 @@ public final class BatchMember implements OperationContext {
     @Override
     public String accountId() {
         return batch.accountId();
+    }
+
+    @Override
+    public Quotas quotas() {
+        return batch.quotas();
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.Quotas;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
@@ -31,6 +32,9 @@ public interface OperationContext {
 
     /** The account of the caller. */
     String accountId();
+
+    /** The quotas of that account. */
+    Quotas quotas();
 
     /** The name of the operation in the API reference. */
     String operationName();

@@ -241,6 +241,8 @@ public final class BatchWriteItemOperation {
     /** A write that was refused for the load may succeed later, so it counts as unprocessed. */
     private void refused(ApiError error) {
         if (error instanceof ApiError.ProvisionedThroughputExceeded
+                || error instanceof ApiError.Throttling
+                || error instanceof ApiError.RequestLimitExceeded
                 || error instanceof ApiError.ServiceUnavailable) {
             failed(error);
         } else {

@@ -2,23 +2,19 @@ package dev.stator.core.operations.tables;
 
 import dev.stator.core.operations.api.DescribeLimitsResponse;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.wire.Quotas;
 
-/**
- * Tells the quotas of the account (API reference, DescribeLimits): those that accounts of the
- * service begin with.
- */
+/** Tells the quotas of the account (API reference, DescribeLimits). */
 public final class DescribeLimitsOperation {
-    static final long ACCOUNT_MAX_CAPACITY_UNITS = 80_000;
-    static final long TABLE_MAX_CAPACITY_UNITS = 40_000;
-
     private DescribeLimitsOperation() {}
 
     public static void start(OperationContext context) {
+        Quotas quotas = context.quotas();
         context.answer(
                 new DescribeLimitsResponse(
-                        ACCOUNT_MAX_CAPACITY_UNITS,
-                        ACCOUNT_MAX_CAPACITY_UNITS,
-                        TABLE_MAX_CAPACITY_UNITS,
-                        TABLE_MAX_CAPACITY_UNITS));
+                        quotas.account().readUnits(),
+                        quotas.account().writeUnits(),
+                        quotas.table().readUnits(),
+                        quotas.table().writeUnits()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.tables;
 
+import dev.stator.core.admission.ThrottlingTag;
 import dev.stator.core.operations.api.Tag;
 import dev.stator.model.error.ApiException;
 import java.util.LinkedHashMap;
@@ -28,6 +29,11 @@ final class TagRules {
             String value = tag.value();
             if (value == null || value.length() > MAX_VALUE_CHARS || !isTagText(value)) {
                 throw ApiException.validation("The Tag Value provided is invalid, Value: " + value);
+            }
+            if (key.equals(ThrottlingTag.KEY) && ThrottlingTag.named(value) == null) {
+                throw ApiException.validation(
+                        "The tag %s must have the value report, provisioned or always, not: %s"
+                                .formatted(key, value));
             }
             if (byKey.put(key, value) != null) {
                 throw ApiException.validation(

@@ -22,7 +22,7 @@ public final class Cancellation {
                     Code.ITEM_COLLECTION_SIZE_LIMIT_EXCEEDED;
             case ApiError.ProvisionedThroughputExceeded ignored ->
                     Code.PROVISIONED_THROUGHPUT_EXCEEDED;
-            case ApiError.Throttling ignored -> Code.THROTTLING_ERROR;
+            case ApiError.Throttling _, ApiError.RequestLimitExceeded _ -> Code.THROTTLING_ERROR;
             case ApiError.TransactionConflict ignored -> Code.TRANSACTION_CONFLICT;
             case ApiError.DuplicateItem ignored -> Code.DUPLICATE_ITEM;
             case ApiError.AccessDenied ignored -> Code.ACCESS_DENIED;

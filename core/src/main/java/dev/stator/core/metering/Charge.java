@@ -1,0 +1,131 @@
+package dev.stator.core.metering;
+
+import dev.stator.core.wire.IndexUnits;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionRequest.Change;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.ItemSize;
+import dev.stator.model.capacity.CapacityUnits;
+import dev.stator.model.capacity.ReadKind;
+import dev.stator.model.capacity.WriteKind;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ThrottlingReason.Access;
+import java.util.List;
+
+/**
+ * What one call to a partition costs. ConsumedCapacity, the buckets of routers and partitions, and
+ * the metrics all take their units from here.
+ *
+ * @param units what the partition that answered has done: for its table and the local indexes, or
+ *     for its global index
+ * @param indexes the write units of each index that changes; those of local ones are part of {@code
+ *     units}
+ */
+public record Charge(Access access, double units, List<IndexUnits> indexes) {
+    public static final Charge FREE = read(0);
+
+    /** Returns the charge for an answer. Calls that clients do not pay for are {@link #FREE}. */
+    public static Charge of(PartitionRequest<?> request, PartitionResponse response) {
+        return switch (request) {
+            case PartitionRequest.Get get when response instanceof PartitionResponse.Got got ->
+                    ofRead(got.sizeBytes(), ReadKind.of(get.consistent()));
+            case PartitionRequest.Write write when !(write.change() instanceof Change.Load) ->
+                    ofWrite(response, WriteKind.STANDARD);
+            case PartitionRequest.Range range
+                    when response instanceof PartitionResponse.Page page ->
+                    ofBlocks(
+                            CapacityUnits.readBlocks(page.evaluatedBytes())
+                                    + page.fetched().units(),
+                            ReadKind.of(range.consistent()));
+            case PartitionRequest.Prepare _ -> ofWrite(response, WriteKind.TRANSACTIONAL);
+            // A transaction reads each item twice, which makes the units of a transactional read.
+            case PartitionRequest.ReadVersion _
+                    when response instanceof PartitionResponse.GotVersion got ->
+                    ofRead(got.sizeBytes(), ReadKind.STRONG);
+            default -> FREE;
+        };
+    }
+
+    /** Returns the least that a request costs if it is served, as far as it tells by itself. */
+    public static Charge least(PartitionRequest<?> request) {
+        return switch (request) {
+            case PartitionRequest.Get get -> ofRead(0, ReadKind.of(get.consistent()));
+            case PartitionRequest.Range range -> ofRead(0, ReadKind.of(range.consistent()));
+            case PartitionRequest.ReadVersion _ -> ofRead(0, ReadKind.STRONG);
+            case PartitionRequest.Write write ->
+                    write.change() instanceof Change.Load
+                            ? FREE
+                            : ofTable(0, sizeOf(write.change()), WriteKind.STANDARD);
+            case PartitionRequest.Prepare prepare ->
+                    ofTable(
+                            0,
+                            prepare.change().map(Charge::sizeOf).orElse(0),
+                            WriteKind.TRANSACTIONAL);
+            case PartitionRequest.Finish _,
+                    PartitionRequest.Expire _,
+                    PartitionRequest.ReadChanges _,
+                    PartitionRequest.FindKeptChanges _ ->
+                    FREE;
+        };
+    }
+
+    private static int sizeOf(Change change) {
+        return change instanceof Change.Put(var item) ? ItemSize.of(item) : 0;
+    }
+
+    public static Charge ofRead(long sizeBytes, ReadKind kind) {
+        return read(CapacityUnits.read(sizeBytes, kind));
+    }
+
+    /** Returns the charge for reading so many blocks of 4 KiB. */
+    public static Charge ofBlocks(long blocks, ReadKind kind) {
+        return read(blocks * kind.unitsPerBlock());
+    }
+
+    /** Returns the charge for one write of a transaction that was done before. */
+    public static Charge ofRepeat(int beforeBytes, int afterBytes) {
+        return ofRead(Math.max(beforeBytes, afterBytes), ReadKind.TRANSACTIONAL);
+    }
+
+    /** A write that fails on its item pays for that item; one that was not evaluated is free. */
+    public static Charge ofWrite(PartitionResponse response, WriteKind kind) {
+        return switch (response) {
+            case PartitionResponse.Written written -> {
+                double units =
+                        CapacityUnits.write(
+                                written.beforeSizeBytes(), written.afterSizeBytes(), kind);
+                List<IndexUnits> indexes = written.indexUnits();
+                for (int i = 0; i < indexes.size(); i++) {
+                    units += indexes.get(i).isLocal() ? indexes.get(i).units() : 0;
+                }
+                yield new Charge(Access.WRITE, units, indexes);
+            }
+            case PartitionResponse.ConditionFailed failed -> ofTable(failed.sizeBytes(), 0, kind);
+            case PartitionResponse.Refused(ApiError error, int sizeBytes)
+                    when error instanceof ApiError.Validation
+                            || error instanceof ApiError.ItemCollectionSizeLimitExceeded ->
+                    ofTable(sizeBytes, 0, kind);
+            default -> FREE;
+        };
+    }
+
+    private static Charge ofTable(int beforeBytes, int afterBytes, WriteKind kind) {
+        return new Charge(
+                Access.WRITE, CapacityUnits.write(beforeBytes, afterBytes, kind), List.of());
+    }
+
+    private static Charge read(double units) {
+        return new Charge(Access.READ, units, List.of());
+    }
+
+    public boolean isFree() {
+        return units == 0;
+    }
+
+    /** Returns what the global indexes pay, each from its own capacity. */
+    public List<IndexUnits> globalIndexes() {
+        return indexes.isEmpty()
+                ? indexes
+                : indexes.stream().filter(index -> !index.isLocal()).toList();
+    }
+}

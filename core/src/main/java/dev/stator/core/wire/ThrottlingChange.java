@@ -1,0 +1,60 @@
+package dev.stator.core.wire;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An operator's change of the {@link ThrottlingSetting}.
+ *
+ * @param accountId the account whose quotas change; empty for those of all accounts without their
+ *     own
+ * @param resets whether the account's own quotas are dropped first; without an account, whether all
+ *     else returns to its default first
+ */
+public record ThrottlingChange(
+        Optional<ThrottlingMode> mode,
+        Optional<String> accountId,
+        boolean resets,
+        List<Value> values) {
+    public ThrottlingChange {
+        values = List.copyOf(values);
+    }
+
+    /** The numbers of the setting. */
+    public enum Parameter {
+        PARTITION_READ_UNITS("PartitionReadUnits"),
+        PARTITION_WRITE_UNITS("PartitionWriteUnits"),
+        BURST_SECONDS("BurstSeconds"),
+        DOUBLING_SECONDS("DoublingSeconds"),
+        TABLE_READ_UNITS("TableReadUnits"),
+        TABLE_WRITE_UNITS("TableWriteUnits"),
+        ACCOUNT_READ_UNITS("AccountReadUnits"),
+        ACCOUNT_WRITE_UNITS("AccountWriteUnits");
+
+        private final String member;
+
+        Parameter(String member) {
+            this.member = member;
+        }
+
+        /** Returns its name in the JSON of operators. */
+        public String member() {
+            return member;
+        }
+    }
+
+    public record Value(Parameter parameter, long number) {}
+
+    public boolean changesNothing() {
+        return mode.isEmpty() && !resets && values.isEmpty();
+    }
+
+    /** Returns the number that this change gives the parameter, or else the present one. */
+    public long valueOr(Parameter parameter, long present) {
+        return values.stream()
+                .filter(value -> value.parameter() == parameter)
+                .mapToLong(Value::number)
+                .findFirst()
+                .orElse(present);
+    }
+}
