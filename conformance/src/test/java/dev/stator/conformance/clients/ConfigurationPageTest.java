@@ -143,7 +143,8 @@ class ConfigurationPageTest {
                     Map.entry("tls", "{certificate: c.pem, key: k.pem}"),
                     Map.entry("metrics", "127.0.0.1:0"),
                     Map.entry("scrubPeriod", "12h"),
-                    Map.entry("scrubRate", "8"));
+                    Map.entry("scrubRate", "8"),
+                    Map.entry("throttling", "report"));
 
     @Test
     void everyKeyOfThePageIsTaken() throws Exception {

@@ -27,8 +27,6 @@ class ClassCyclesTest {
     /** The packages with a larger cycle, each with its exact size. The numbers may only fall. */
     private static final Map<String, Integer> EXEMPTIONS =
             Map.of(
-                    // Message names its kinds, and some of their values hold their own encoding.
-                    "dev.stator.core.wire", 12,
                     // The simulated processes reach each other through SimulatedCluster.
                     "dev.stator.simulator.cluster", 13,
                     // The simulated clients call Workload back.

@@ -30,6 +30,7 @@ import dev.stator.core.wire.MetadataMessage.PushNodes;
 import dev.stator.core.wire.MetadataMessage.PushRoutes;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ThrottlingMessage.PushThrottling;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -167,7 +168,7 @@ public final class AutoAdmin {
                     spool.take(envelope.from().node(), order)
                             .ifPresent(
                                     told -> send.accept(new Envelope(self, envelope.from(), told)));
-            case Message other when other.isFor(Address.Role.ADMIN) -> {
+            case Message other when Recipients.isFor(other, Address.Role.ADMIN) -> {
                 if (tenure != null) {
                     tenure.receive(envelope);
                 }

@@ -434,8 +434,11 @@ public sealed interface AdminMessage extends Message {
             }
         }
 
+        /** Answers {@link AdminRequest.AboutNodes}. */
+        sealed interface OfNodes extends AdminResponse {}
+
         /** The nodes of the cluster. */
-        record Nodes(List<NodeReport> nodes) implements AdminResponse {
+        record Nodes(List<NodeReport> nodes) implements OfNodes {
             public Nodes {
                 nodes = List.copyOf(nodes);
             }
@@ -446,20 +449,20 @@ public sealed interface AdminMessage extends Message {
          *
          * @param more whether there are others behind them
          */
-        record Groups(List<GroupReport> groups, boolean more) implements AdminResponse {
+        record Groups(List<GroupReport> groups, boolean more) implements OfNodes {
             public Groups {
                 groups = List.copyOf(groups);
             }
         }
 
-        record Partitions(List<PartitionReport> partitions, boolean more) implements AdminResponse {
+        record Partitions(List<PartitionReport> partitions, boolean more) implements OfNodes {
             public Partitions {
                 partitions = List.copyOf(partitions);
             }
         }
 
         /** What has become of nodes and groups, the latest last. */
-        record Events(List<ClusterEvent> events) implements AdminResponse {
+        record Events(List<ClusterEvent> events) implements OfNodes {
             public Events {
                 events = List.copyOf(events);
             }
@@ -472,11 +475,10 @@ public sealed interface AdminMessage extends Message {
          * @param damaged those with damage, and those that have stopped
          * @param leads those that lead and hold a lease
          */
-        record ReplicaCounts(int replicas, int whole, int damaged, int leads)
-                implements AdminResponse {}
+        record ReplicaCounts(int replicas, int whole, int damaged, int leads) implements OfNodes {}
 
         /** The replicas that a node has of the groups that it was asked for. */
-        record Replicas(List<ReplicaReport> replicas) implements AdminResponse {
+        record Replicas(List<ReplicaReport> replicas) implements OfNodes {
             public Replicas {
                 replicas = List.copyOf(replicas);
             }
@@ -488,7 +490,7 @@ public sealed interface AdminMessage extends Message {
          * @param isOn whether the feature level of the scrub is in force at the node
          */
         record Scrubs(boolean isOn, List<ScrubReport> replicas, FileReport files)
-                implements AdminResponse {
+                implements OfNodes {
             public Scrubs {
                 replicas = List.copyOf(replicas);
             }
@@ -497,7 +499,7 @@ public sealed interface AdminMessage extends Message {
         record Archive(ArchiveListing archive) implements AdminResponse {}
 
         /** The node belongs to the cluster, which has these. */
-        record NodeAdded(NodeList nodes) implements AdminResponse {}
+        record NodeAdded(NodeList nodes) implements OfNodes {}
 
         record Failed(ApiError error) implements AdminResponse {}
 

@@ -4,7 +4,6 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that roles say to each other. A call identifier is chosen by the caller and comes back
@@ -30,87 +29,6 @@ public sealed interface Message
                 ThrottlingMessage,
                 MetadataMessage,
                 AdminMessage {
-
-    /**
-     * Whether a role takes messages of this kind. What comes over the network may be for nobody.
-     */
-    default boolean isFor(Address.Role role) {
-        return switch (this) {
-            case Replication _,
-                    Bundle _,
-                    BetweenNodes _,
-                    DiskFull _,
-                    PartitionCall _,
-                    HostReplica _,
-                    DropReplica _,
-                    SnapshotMessage _,
-                    Scrub _,
-                    MembershipMessage.ChangeMembers _,
-                    MembershipMessage.JoinGroup _,
-                    MembershipMessage.TellRemoved _,
-                    SplitMessage.SplitPartition _,
-                    SplitMessage.HostChild _,
-                    IndexMessage.DefineTable _,
-                    IndexMessage.EndStreamShard _,
-                    IndexMessage.TakeChanges _,
-                    IndexMessage.ChangesTaken _,
-                    IndexMessage.AboutGap _,
-                    IndexMessage.ChangesNotTaken _ ->
-                    role == Address.Role.STORAGE;
-            case PartitionAnswer _ -> role == Address.Role.ROUTER || role == Address.Role.ADMIN;
-            case MetadataMessage.GroupsEnded _ ->
-                    role == Address.Role.STORAGE || role == Address.Role.ADMIN;
-            case MetadataMessage.PushRoutes _ ->
-                    role == Address.Role.MEMDS || role == Address.Role.ADMIN;
-            case MetadataMessage.PushTables _,
-                    MetadataMessage.PushPieces _,
-                    MetadataMessage.PushSplits _,
-                    MetadataMessage.CompareRoutes _,
-                    MetadataMessage.RoutesCompared _,
-                    MetadataMessage.FindGroup _,
-                    MetadataMessage.FindTable _,
-                    MetadataMessage.FindPartition _ ->
-                    role == Address.Role.MEMDS;
-            case MetadataMessage.TableFound _,
-                    MetadataMessage.PartitionFound _,
-                    MetadataMessage.GroupFound _,
-                    AdminMessage.AdminAnswer _ ->
-                    role == Address.Role.ROUTER;
-            case ReplicaHosted _,
-                    ReplicaDropped _,
-                    IndexMessage.TableDefined _,
-                    SplitMessage.FindingsTold _,
-                    SplitMessage.SplitDecided _,
-                    MetadataMessage.ReplicasHeld _,
-                    MetadataMessage.ContentsCounted _,
-                    MetadataMessage.TablesTaken _,
-                    MetadataMessage.PushNodes _,
-                    MetadataMessage.ProgressTold _,
-                    MetadataMessage.AskUsage _,
-                    MetadataMessage.UsageTold _,
-                    AboutSpool _,
-                    ThrottlingMessage _,
-                    AdminMessage.AdminCall _ ->
-                    role == Address.Role.ADMIN;
-        };
-    }
-
-    /** The group whose shard takes it at a storage node; null where its address names the shard. */
-    default @Nullable GroupId addressee() {
-        return switch (this) {
-            case Replication replication -> replication.group();
-            case PartitionCall call -> call.group();
-            case HostReplica host -> host.descriptor().group();
-            case DropReplica drop -> drop.group();
-            case MembershipMessage membership -> membership.group();
-            case SnapshotMessage snapshot -> snapshot.group();
-            case Scrub scrub -> scrub.message().group();
-            case SplitMessage.SplitPartition split -> split.group();
-            case SplitMessage.HostChild host -> host.descriptor().group();
-            case IndexMessage index -> index.recipient();
-            default -> null;
-        };
-    }
 
     /** Between the members of one group. */
     record Replication(GroupId group, GroupMessage message) implements Message {}

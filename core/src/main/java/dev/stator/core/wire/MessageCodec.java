@@ -120,76 +120,39 @@ public final class MessageCodec {
 
     private static void write(BinaryWriter writer, Message message) {
         switch (message) {
-            case Message.Replication replication -> {
-                writer.writeByte(REPLICATION);
-                writeReplication(writer, replication);
-            }
-            case Message.Bundle(var messages) -> {
-                writer.writeByte(BUNDLE);
-                Fields.writeList(writer, messages, MessageCodec::writeReplication);
-            }
-            case Message.BetweenNodes(var inner) -> {
-                writer.writeByte(BETWEEN_NODES);
-                ReplicationCodec.write(writer, inner);
-            }
+            case Message.Replication replication ->
+                    writeReplication(start(writer, REPLICATION), replication);
+            case Message.Bundle(var messages) ->
+                    Fields.writeList(
+                            start(writer, BUNDLE), messages, MessageCodec::writeReplication);
+            case Message.BetweenNodes(var inner) ->
+                    ReplicationCodec.write(start(writer, BETWEEN_NODES), inner);
             case Message.DiskFull(boolean isFull) -> {
                 writer.writeByte(DISK_FULL);
                 writer.writeBoolean(isFull);
             }
             case Message.PartitionCall call -> writeCall(writer, call);
-            case Message.PartitionAnswer(long callId, var response) -> {
-                start(writer, PARTITION_ANSWER, callId);
-                PartitionCodec.write(writer, response);
-            }
-            case Message.HostReplica(long callId, var descriptor) -> {
-                start(writer, HOST_REPLICA, callId);
-                HostingCodec.write(writer, descriptor);
-            }
-            case Message.ReplicaHosted(long callId, var group) -> {
-                start(writer, REPLICA_HOSTED, callId);
-                Fields.writeGroup(writer, group);
-            }
-            case Message.DropReplica(long callId, var group) -> {
-                start(writer, DROP_REPLICA, callId);
-                Fields.writeGroup(writer, group);
-            }
-            case Message.ReplicaDropped(long callId, var group) -> {
-                start(writer, REPLICA_DROPPED, callId);
-                Fields.writeGroup(writer, group);
-            }
+            case Message.PartitionAnswer(long callId, var response) ->
+                    PartitionCodec.write(start(writer, PARTITION_ANSWER, callId), response);
+            case Message.HostReplica(long callId, var descriptor) ->
+                    HostingCodec.write(start(writer, HOST_REPLICA, callId), descriptor);
+            case Message.ReplicaHosted(long callId, var group) ->
+                    Fields.writeGroup(start(writer, REPLICA_HOSTED, callId), group);
+            case Message.DropReplica(long callId, var group) ->
+                    Fields.writeGroup(start(writer, DROP_REPLICA, callId), group);
+            case Message.ReplicaDropped(long callId, var group) ->
+                    Fields.writeGroup(start(writer, REPLICA_DROPPED, callId), group);
             case SnapshotMessage snapshot -> SnapshotCodec.write(writer, snapshot);
-            case Message.Scrub(var scrub) -> {
-                writer.writeByte(SCRUB);
-                ScrubCodec.write(writer, scrub);
-            }
-            case Message.AboutSpool archive -> {
-                writer.writeByte(ARCHIVE);
-                ArchiveCodec.write(writer, archive);
-            }
-            case IndexMessage index -> {
-                writer.writeByte(INDEX);
-                IndexCodec.write(writer, index);
-            }
-            case ThrottlingMessage throttling -> {
-                writer.writeByte(THROTTLING);
-                ThrottlingCodec.write(writer, throttling);
-            }
-            case MembershipMessage membership -> {
-                writer.writeByte(MEMBERSHIP);
-                MembershipCodec.write(writer, membership);
-            }
-            case SplitMessage split -> {
-                writer.writeByte(SPLIT);
-                SplitCodec.write(writer, split);
-            }
-            case MetadataMessage metadata -> {
-                writer.writeByte(METADATA);
-                MetadataCodec.write(writer, metadata);
-            }
-            case AdminMessage admin -> {
-                writer.writeByte(ADMIN);
-                AdminCodec.write(writer, admin);
-            }
+            case Message.Scrub(var scrub) -> ScrubCodec.write(start(writer, SCRUB), scrub);
+            case Message.AboutSpool archive -> ArchiveCodec.write(start(writer, ARCHIVE), archive);
+            case IndexMessage index -> IndexCodec.write(start(writer, INDEX), index);
+            case ThrottlingMessage throttling ->
+                    ThrottlingCodec.write(start(writer, THROTTLING), throttling);
+            case MembershipMessage membership ->
+                    MembershipCodec.write(start(writer, MEMBERSHIP), membership);
+            case SplitMessage split -> SplitCodec.write(start(writer, SPLIT), split);
+            case MetadataMessage metadata -> MetadataCodec.write(start(writer, METADATA), metadata);
+            case AdminMessage admin -> AdminCodec.write(start(writer, ADMIN), admin);
         }
     }
 
@@ -223,9 +186,14 @@ public final class MessageCodec {
                 hasDeadline ? reader.readVarint32() : Message.PartitionCall.NO_DEADLINE);
     }
 
-    private static void start(BinaryWriter writer, int kind, long callId) {
+    private static BinaryWriter start(BinaryWriter writer, int kind) {
         writer.writeByte(kind);
-        writer.writeVarint(callId);
+        return writer;
+    }
+
+    private static BinaryWriter start(BinaryWriter writer, int kind, long callId) {
+        start(writer, kind).writeVarint(callId);
+        return writer;
     }
 
     private static Message readMessage(BinaryReader reader) {

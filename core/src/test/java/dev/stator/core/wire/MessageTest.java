@@ -34,10 +34,10 @@ class MessageTest {
         for (int seed = 0; seed < MESSAGES; seed++) {
             Envelope envelope = new RandomMessages(seed).envelope();
             Message message = envelope.message();
-            assertThat(message.isFor(Role.MEMDS))
+            assertThat(Recipients.isFor(message, Role.MEMDS))
                     .as("MemDS, %s", message)
                     .isEqualTo(takes(envelope, taken -> memDs.receive(taken, 0)));
-            assertThat(message.isFor(Role.ADMIN))
+            assertThat(Recipients.isFor(message, Role.ADMIN))
                     .as("auto-admin, %s", message)
                     .isEqualTo(takes(envelope, taken -> admin.receive(taken, 0, 0)));
         }

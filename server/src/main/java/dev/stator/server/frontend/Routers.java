@@ -13,6 +13,7 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Recipients;
 import dev.stator.model.error.ApiError;
 import dev.stator.replication.NodeId;
 import dev.stator.server.auth.CallerIdentity;
@@ -237,7 +238,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     @Override
     public void deliver(Envelope envelope) {
         RouterRunner router = byInstance.get(envelope.to().instance());
-        if (router != null && envelope.message().isFor(Address.Role.ROUTER)) {
+        if (router != null && Recipients.isFor(envelope.message(), Address.Role.ROUTER)) {
             router.deliver(envelope);
         }
     }

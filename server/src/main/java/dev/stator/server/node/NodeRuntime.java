@@ -12,6 +12,7 @@ import dev.stator.core.wire.FileReport;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ScrubReport;
 import dev.stator.replication.GroupId;
@@ -286,7 +287,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     /** Delivers a message from another process, which took {@code wireBytes} on the connection. */
     public void deliver(Envelope envelope, int wireBytes) {
         Address to = envelope.to();
-        if (!envelope.message().isFor(to.role()) || bringsReplica(envelope.message())) {
+        if (!Recipients.isFor(envelope.message(), to.role()) || bringsReplica(envelope.message())) {
             LOG.warn(
                     "{} drops a message from {} that {} does not take: {}",
                     plan.name(),
@@ -327,7 +328,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
      * only messages between shards name one.
      */
     private int shardFor(Envelope envelope) {
-        GroupId group = envelope.message().addressee();
+        GroupId group = Recipients.groupOf(envelope.message());
         return group != null
                 ? group.shard(shards.size())
                 : Math.floorMod(envelope.to().instance(), shards.size());

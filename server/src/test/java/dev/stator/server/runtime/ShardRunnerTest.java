@@ -18,6 +18,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -391,7 +392,7 @@ class ShardRunnerTest {
         assertThat(sent)
                 .contains(call(1))
                 .filteredOn(envelope -> envelope.to().equals(other))
-                .map(envelope -> envelope.message().addressee())
+                .map(envelope -> Recipients.groupOf(envelope.message()))
                 .containsExactlyElementsOf(groups);
     }
 

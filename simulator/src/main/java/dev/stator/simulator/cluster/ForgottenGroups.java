@@ -4,6 +4,7 @@ import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.SplitMessage;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ final class ForgottenGroups {
 
     void arriving(Envelope envelope) {
         Message message = envelope.message();
-        GroupId group = message.addressee();
+        GroupId group = Recipients.groupOf(message);
         if (group != null
                 && (message instanceof Message.HostReplica
                         || message instanceof SplitMessage.HostChild

@@ -14,6 +14,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.TableId;
@@ -392,7 +393,7 @@ final class NodeProcess implements ArchiveHost {
     }
 
     private ShardProcess shardFor(Envelope envelope) {
-        GroupId group = envelope.message().addressee();
+        GroupId group = Recipients.groupOf(envelope.message());
         return group != null
                 ? shardOf(group)
                 : shards.get(Math.floorMod(envelope.to().instance(), shards.size()));

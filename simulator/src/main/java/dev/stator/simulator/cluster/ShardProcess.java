@@ -24,6 +24,7 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
@@ -260,7 +261,7 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
     private void take(Envelope envelope) {
         event(now -> {
             watches.forEach(watch -> watch.arriving(envelope));
-            Optional.ofNullable(envelope.message().addressee()).ifPresent(focus::touch);
+            Optional.ofNullable(Recipients.groupOf(envelope.message())).ifPresent(focus::touch);
             if (envelope.message() instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer _)) {
                 focus.touchLeases();
             }

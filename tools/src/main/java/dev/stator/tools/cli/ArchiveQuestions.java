@@ -1,0 +1,177 @@
+package dev.stator.tools.cli;
+
+import dev.stator.tools.cli.Question.Terminal;
+import dev.stator.tools.report.ArchiveTable;
+import dev.stator.tools.report.JobTable;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** The subcommands about the archive, and the jobs that read it. */
+final class ArchiveQuestions {
+    private ArchiveQuestions() {}
+
+    static final class Archive extends Question {
+        Archive(Terminal terminal) {
+            super(
+                    terminal,
+                    "archive",
+                    "Shows the archive: each table's window and gaps, each node's spool, and the findings.");
+        }
+
+        @Override
+        String operation() {
+            return "DescribeArchive";
+        }
+
+        @Override
+        String body() {
+            return "{}";
+        }
+
+        @Override
+        String forPeople(String answer) {
+            return ArchiveTable.of(answer);
+        }
+    }
+
+    static final class Jobs extends Question {
+        private final OptionSpec cancel =
+                OptionSpec.builder("--cancel")
+                        .type(Long.class)
+                        .paramLabel("JOB")
+                        .description("Cancel this job. The table that it fills is deleted.")
+                        .build();
+
+        Jobs(Terminal terminal) {
+            super(
+                    terminal,
+                    "jobs",
+                    "Lists the jobs, such as restores: their progress, why they wait, and how they ended.");
+            spec().addOption(cancel);
+        }
+
+        @Override
+        String operation() {
+            return cancel.getValue() == null ? "ListJobs" : "CancelJob";
+        }
+
+        @Override
+        String body() {
+            Long job = cancel.getValue();
+            return job == null ? "{}" : "{\"Job\":" + job + "}";
+        }
+
+        @Override
+        String forPeople(String answer) {
+            return JobTable.of(answer).forPeople();
+        }
+    }
+
+    static final class Restore extends Question {
+        private final PositionalParamSpec table =
+                PositionalParamSpec.builder()
+                        .type(String.class)
+                        .arity("1")
+                        .required(true)
+                        .paramLabel("TABLE")
+                        .description("The table to restore.")
+                        .build();
+        private final OptionSpec time =
+                OptionSpec.builder("--to")
+                        .type(String.class)
+                        .required(true)
+                        .paramLabel("TIME")
+                        .description("The moment: 2026-12-24T18:30:00Z, or seconds since 1970.")
+                        .build();
+        private final OptionSpec target =
+                OptionSpec.builder("--as")
+                        .type(String.class)
+                        .required(true)
+                        .paramLabel("NAME")
+                        .description("The name of the new table.")
+                        .build();
+        private final OptionSpec account =
+                OptionSpec.builder("--account")
+                        .type(String.class)
+                        .paramLabel("ID")
+                        .description("The account of both tables. Default: that of the access key.")
+                        .build();
+        private final OptionSpec wait =
+                OptionSpec.builder("--wait")
+                        .type(boolean.class)
+                        .defaultValue("false")
+                        .description(
+                                "Wait for the job's end. Exit with 0 only if the table is restored.")
+                        .build();
+
+        Restore(Terminal terminal) {
+            super(
+                    terminal,
+                    "restore",
+                    "Restores an archived table as a new one, with or without point-in-time recovery.");
+            spec().addPositional(table)
+                    .addOption(time)
+                    .addOption(target)
+                    .addOption(account)
+                    .addOption(wait);
+        }
+
+        @Override
+        String operation() {
+            return "RestoreArchivedTable";
+        }
+
+        @Override
+        String body() {
+            try {
+                return "{%s\"TableName\":%s,\"TargetTableName\":%s,\"RestoreDateTime\":%s}"
+                        .formatted(
+                                account()
+                                        .map(id -> "\"AccountId\":" + AdminClient.quoted(id) + ",")
+                                        .orElse(""),
+                                AdminClient.quoted(table.getValue()),
+                                AdminClient.quoted(target.getValue()),
+                                RestoreTime.seconds(time.getValue()));
+            } catch (IllegalArgumentException e) {
+                throw new CommandLine.ParameterException(spec().commandLine(), e.getMessage(), e);
+            }
+        }
+
+        private Optional<String> account() {
+            return Optional.ofNullable(account.getValue());
+        }
+
+        @Override
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            String answer = client.ask(operation(), body());
+            JobTable job = job(client);
+            while (wait.<Boolean>getValue() && !job.haveEnded()) {
+                Thread.sleep(WAIT_STEP_MILLIS);
+                job = job(client);
+            }
+            out.println(asJson ? answer : job.forPeople());
+            return job.hasFailure() ? ToolsCommand.FAILED : ToolsCommand.OK;
+        }
+
+        /**
+         * Errors are waited out, because the job survives the death of the control plane's node.
+         */
+        private JobTable job(AdminClient client) throws IOException, InterruptedException {
+            long sinceNanos = System.nanoTime();
+            while (true) {
+                try {
+                    return JobTable.of(client.ask("ListJobs", "{}"))
+                            .restoring(target.getValue(), account());
+                } catch (IOException e) {
+                    if (System.nanoTime() - sinceNanos >= STALLED_NANOS) {
+                        throw e;
+                    }
+                }
+                Thread.sleep(WAIT_STEP_MILLIS);
+            }
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package dev.stator.tools.cli;
+
+import dev.stator.tools.cli.Question.Terminal;
+import dev.stator.tools.report.EventLines;
+import dev.stator.tools.report.Health;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** The subcommands that show and change the nodes of a cluster. */
+final class NodeQuestions {
+    private NodeQuestions() {}
+
+    /** One that begins with the list of nodes. */
+    abstract static class NodesQuestion extends Question {
+        NodesQuestion(Terminal terminal, String name, String header) {
+            super(terminal, name, header);
+        }
+
+        @Override
+        String operation() {
+            return "ListNodes";
+        }
+
+        @Override
+        String body() {
+            return "{}";
+        }
+    }
+
+    static final class Nodes extends NodesQuestion {
+        Nodes(Terminal terminal) {
+            super(
+                    terminal,
+                    "nodes",
+                    "Lists the nodes of the cluster, and how full and how busy each is. Without a quorum it tells whom the asked node hears, and fails.");
+        }
+
+        @Override
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            try {
+                return super.run(client, asJson);
+            } catch (AdminClient.NoQuorumException e) {
+                client.nodesAsHeard()
+                        .ifPresent(heard -> out.println(asJson ? heard : forPeople(heard)));
+                throw e;
+            }
+        }
+    }
+
+    static final class HealthCheck extends NodesQuestion {
+        private final OptionSpec wait =
+                OptionSpec.builder("--wait")
+                        .type(int.class)
+                        .paramLabel("SECONDS")
+                        .defaultValue("0")
+                        .description(
+                                "Check again and again for so long, until the cluster is healthy.")
+                        .build();
+
+        HealthCheck(Terminal terminal) {
+            super(
+                    terminal,
+                    "health",
+                    "Exits with 0 where every partition has a leader and three whole replicas; else with 1, and tells what is wrong, the worst first.");
+            spec().addOption(wait);
+        }
+
+        @Override
+        int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+            int seconds = wait.getValue();
+            if (seconds < 0) {
+                throw new CommandLine.ParameterException(
+                        spec().commandLine(), "--wait must not be negative");
+            }
+            Health health = await(client, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds));
+            out.println(asJson ? health.asJson() : health.forPeople());
+            return health.isHealthy() ? ToolsCommand.OK : ToolsCommand.FAILED;
+        }
+
+        /** Errors are waited out too: the asked node may be the one that is starting. */
+        private static Health await(AdminClient client, long deadlineNanos)
+                throws IOException, InterruptedException {
+            while (true) {
+                try {
+                    Health health = client.health();
+                    if (health.isHealthy() || System.nanoTime() - deadlineNanos >= 0) {
+                        return health;
+                    }
+                } catch (AdminClient.RefusedCallException e) {
+                    throw e;
+                } catch (IOException e) {
+                    if (System.nanoTime() - deadlineNanos >= 0) {
+                        throw e;
+                    }
+                }
+                Thread.sleep(WAIT_STEP_MILLIS);
+            }
+        }
+    }
+
+    static final class Events extends Question {
+        Events(Terminal terminal) {
+            super(
+                    terminal,
+                    "events",
+                    "Tells what has become of nodes and groups in the last day, and why.");
+        }
+
+        @Override
+        String operation() {
+            return "ListEvents";
+        }
+
+        @Override
+        String body() {
+            return "{}";
+        }
+
+        @Override
+        String forPeople(String answer) {
+            return EventLines.of(answer);
+        }
+    }
+
+    /** One about a node. */
+    abstract static class NodeQuestion extends Question {
+        private final PositionalParamSpec node =
+                PositionalParamSpec.builder()
+                        .type(String.class)
+                        .arity("1")
+                        .required(true)
+                        .paramLabel("NODE")
+                        .description("The name of the node.")
+                        .build();
+
+        NodeQuestion(Terminal terminal, String name, String header) {
+            super(terminal, name, header);
+            spec().addPositional(node);
+        }
+
+        @Override
+        String body() {
+            return "{\"NodeName\":%s}".formatted(nodeName());
+        }
+
+        /** The name as JSON. */
+        final String nodeName() {
+            return AdminClient.quoted(node.getValue());
+        }
+    }
+
+    static final class Remove extends NodeQuestion {
+        Remove(Terminal terminal) {
+            super(terminal, "remove", "Takes a drained node out of the cluster, which forgets it.");
+        }
+
+        @Override
+        String operation() {
+            return "RemoveNode";
+        }
+    }
+
+    static final class Replace extends NodeQuestion {
+        Replace(Terminal terminal) {
+            super(terminal, "replace", "Gives the replicas of a dead node to others at once.");
+        }
+
+        @Override
+        String operation() {
+            return "ReplaceNode";
+        }
+    }
+
+    static final class Drain extends NodeQuestion {
+        private final boolean drains;
+
+        Drain(Terminal terminal, String name, boolean drains) {
+            super(
+                    terminal,
+                    name,
+                    drains
+                            ? "Moves all replicas of a node, dead or alive, to others, so that it can be shut down."
+                            : "Lets a drained node get replicas again.");
+            this.drains = drains;
+        }
+
+        @Override
+        String operation() {
+            return "DrainNode";
+        }
+
+        @Override
+        String body() {
+            return "{\"NodeName\":%s,\"Drain\":%s}".formatted(nodeName(), drains);
+        }
+    }
+}

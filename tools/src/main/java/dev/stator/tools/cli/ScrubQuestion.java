@@ -1,0 +1,106 @@
+package dev.stator.tools.cli;
+
+import dev.stator.tools.report.ScrubTable;
+import dev.stator.tools.report.WantedScrub;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** {@code stator admin scrub}. */
+final class ScrubQuestion extends Question {
+    private static final long SCRUB_STEP_MILLIS = 200;
+
+    private final PositionalParamSpec table =
+            PositionalParamSpec.builder()
+                    .type(String.class)
+                    .arity("0..1")
+                    .paramLabel("TABLE")
+                    .description("Only those of this table and its indexes.")
+                    .build();
+    private final OptionSpec now =
+            OptionSpec.builder("--now")
+                    .type(boolean.class)
+                    .defaultValue("false")
+                    .description(
+                            "Run a pass and wait for it. Exit with 0 only if it finds all copies equal.")
+                    .build();
+
+    ScrubQuestion(Terminal terminal) {
+        super(
+                terminal,
+                "scrub",
+                "Lists for each partition when its copies were compared, which ones, and the findings.");
+        spec().addPositional(table).addOption(now);
+    }
+
+    @Override
+    String operation() {
+        return "ListScrubs";
+    }
+
+    @Override
+    String body() {
+        return "{}";
+    }
+
+    @Override
+    int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+        ScrubTable first = list(client, Optional.empty());
+        if (!now.<Boolean>getValue()) {
+            out.println(asJson ? first.asJson(List.of()) : first.forPeople());
+            return ToolsCommand.OK;
+        }
+        if (!first.isOn()) {
+            throw new IOException("the scrub needs feature level 9, which is not in force");
+        }
+        WantedScrub wanted = await(client);
+        out.println(asJson ? wanted.asJson() : wanted.forPeople());
+        return wanted.outcome() == WantedScrub.Outcome.EQUAL
+                ? ToolsCommand.OK
+                : ToolsCommand.FAILED;
+    }
+
+    /** Errors are waited out: healing a leader of the system group moves the control plane. */
+    private WantedScrub await(AdminClient client) throws IOException, InterruptedException {
+        WantedScrub wanted = new WantedScrub(table.getValue() == null);
+        long movedNanos = System.nanoTime();
+        while (true) {
+            boolean isStalled = System.nanoTime() - movedNanos >= STALLED_NANOS;
+            try {
+                if (wanted.take(list(client, Optional.of(wanted)))) {
+                    movedNanos = System.nanoTime();
+                    isStalled = false;
+                }
+                if (wanted.isDone() || isStalled) {
+                    return wanted;
+                }
+            } catch (IOException e) {
+                if (isStalled || e instanceof AdminClient.RefusedCallException) {
+                    throw e;
+                }
+            }
+            Thread.sleep(SCRUB_STEP_MILLIS);
+        }
+    }
+
+    private ScrubTable list(AdminClient client, Optional<WantedScrub> wanted)
+            throws IOException, InterruptedException {
+        ScrubTable all =
+                client.scrubs(
+                        wanted.<Map<String, Long>>map(WantedScrub::awaited).orElse(Map.of()),
+                        wanted.filter(WantedScrub::asksForFiles).isPresent());
+        if (all.isOn()) {
+            boolean checks = wanted.filter(WantedScrub::asksForObjects).isPresent();
+            all.addArchive(
+                    client.ask("DescribeArchive", "{\"CheckObjects\":%s}".formatted(checks)));
+        }
+        String name = table.getValue();
+        if (name != null && !all.keepOnly(name)) {
+            throw new AdminClient.RefusedCallException("there is no table '" + name + "'");
+        }
+        return all;
+    }
+}
