@@ -149,7 +149,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
 
     @Override
     public void onCall() {
-        shard.calls().count();
+
         snapshots.pace().onTraffic(shard.nowNanos());
     }
 

@@ -368,6 +368,11 @@ public final class StorageShard {
         return shard.logs().bytes();
     }
 
+    /** Returns how busy clients keep the shard, from 0 to 1. */
+    public double clientLoad(long now) {
+        return shard.calls().load(now);
+    }
+
     /** Returns the dropped replicas whose tombstones the shard still keeps. */
     public List<ReplicaDescriptor> tombstones() {
         return replicas.tombstones().descriptors();

@@ -1,6 +1,7 @@
 package dev.stator.core.partition;
 
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.LogEntry;
@@ -89,6 +90,11 @@ public interface PartitionHost {
 
     /** How a scan ends: one of the two is called. */
     interface ScanEnd {
+        /** Returns the account whose share of the readers the scan takes. */
+        default long account() {
+            return Waiter.NONE.account();
+        }
+
         void done();
 
         /** The store found its content damaged; the host knows of it. */
@@ -169,7 +175,12 @@ public interface PartitionHost {
     }
 
     /** Stands for a waiting caller; opaque to the partition. */
-    interface Caller {}
+    interface Caller {
+        /** See {@link Waiter#account}. */
+        default long account() {
+            return Waiter.NONE.account();
+        }
+    }
 
     /** The partition itself; the host gives it the answer. */
     interface OwnCaller extends Caller {

@@ -255,6 +255,11 @@ final class Reads {
                 collector,
                 new PartitionHost.ScanEnd() {
                     @Override
+                    public long account() {
+                        return caller.account();
+                    }
+
+                    @Override
                     public void done() {
                         PartitionResponse outdated = outdated(holds(part));
                         PartitionResponse answer = outdated != null ? outdated : page(collector);

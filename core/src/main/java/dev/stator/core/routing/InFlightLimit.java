@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many requests of one operation a router lets be in flight. The limit follows from how long
- * requests wait, wherever they do: for a processor, a disk, a follower or a queue. It needs no
- * measure of what a request costs.
+ * How many requests of one account and operation a router lets be in flight. The limit follows from
+ * how long requests wait, wherever they do: for a processor, a disk, a follower or a queue. It
+ * needs no measure of what a request costs.
  *
  * <p>Time is cut into intervals. An interval is <i>slow</i> where most of the requests that ended
  * in it took longer than {@link #SLOW_NANOS}, and <i>late</i> where most took longer than {@link
@@ -69,6 +69,11 @@ final class InFlightLimit {
         boolean isFull = inFlight >= limit;
         hasRefused |= isFull;
         return isFull;
+    }
+
+    /** Whether requests have been slow lately, so that there is a limit. */
+    boolean isSet() {
+        return limit != OPEN;
     }
 
     void begin() {

@@ -32,7 +32,7 @@ final class LoadCall {
             RoutedTransactions calls,
             TableId table,
             List<Row> rows,
-            long deadlineNanos,
+            WaitingClient jobs,
             Consumer<Outcome> then) {
         LoadCall call = new LoadCall(rows.size(), then);
         if (rows.isEmpty()) {
@@ -47,7 +47,7 @@ final class LoadCall {
                             false,
                             false,
                             false);
-            calls.callForClient(table, row.key(), write, deadlineNanos, call::answered);
+            calls.callForClient(table, row.key(), write, jobs, call::answered);
         }
     }
 

@@ -48,7 +48,8 @@ final class RequestRun implements OperationContext {
             ApiRequest request,
             Caller caller,
             Times times,
-            InFlightLimit limit) {}
+            InFlightLimit limit,
+            WaitingClient client) {}
 
     /** When a request arrived, and by when it must be answered. */
     record Times(long wallMillis, long arrivedNanos, long deadlineNanos) {}
@@ -160,7 +161,7 @@ final class RequestRun implements OperationContext {
         RoutedCall<R> call =
                 new RoutedCall<>(core, table.id(), new Spot.At(key), request, receiver);
         if (ask(call, answer)) {
-            call.startForClient(deadlineNanos());
+            call.startForClient(arrival.client());
         }
     }
 
@@ -182,7 +183,7 @@ final class RequestRun implements OperationContext {
         RangeReceiver receiver = new RangeReceiver(table, request, answer);
         RoutedCall<ToRange> call = new RoutedCall<>(core, read, spot, request, receiver);
         if (ask(call, answer)) {
-            call.startForClient(deadlineNanos());
+            call.startForClient(arrival.client());
         }
     }
 
@@ -212,9 +213,10 @@ final class RequestRun implements OperationContext {
                         answer.accept(new Outcome.Failed<>(error, true));
                     }
                 };
-        StreamShardRead read = new StreamShardRead(core, partition, request, exact, receiver);
+        StreamShardRead read =
+                new StreamShardRead(core, arrival.client(), partition, request, exact, receiver);
         if (ask(read, answer)) {
-            read.startForClient(deadlineNanos());
+            read.start();
         }
     }
 
@@ -424,7 +426,7 @@ final class RequestRun implements OperationContext {
                             table,
                             key,
                             request,
-                            deadlineNanos(),
+                            arrival.client(),
                             reply -> then.accept(noted(reply)));
         }
 

@@ -3,10 +3,10 @@ package dev.stator.core.routing;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the retries of a router's calls for clients. A retry takes a token, and waits where there
- * is none. Calls that are served bring tokens, and so does time. Retries that fail thus stay below
- * 500 a second and a tenth of the served calls. Retries that succeed, as after an election, bring
- * more than they took.
+ * Bounds the retries of a router's calls for one account. A retry takes a token, and waits where
+ * there is none. Calls that are served bring tokens, and so does time. Retries that fail thus stay
+ * below 500 a second and a tenth of the served calls. Retries that succeed, as after an election,
+ * bring more than they took.
  */
 final class RetryBudget {
     static final int TOKENS_MAX = 1_000;

@@ -7,6 +7,7 @@ import dev.stator.core.wire.MetadataMessage.PartitionRoute;
 import dev.stator.core.wire.MetadataMessage.Spot;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Member;
@@ -65,9 +66,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private boolean forgotten;
     private boolean inFlight;
     private boolean ended;
-    private boolean isForClient;
-    private long deadlineNanos;
     private long callId;
+
+    /** Null for a call of the system. */
+    private @Nullable WaitingClient client;
 
     /** A replica that was asked in this round, and has said that it cannot serve at the moment. */
     private @Nullable NodeId busy;
@@ -107,9 +109,8 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     /** Starts a call whose client waits until the deadline. */
-    void startForClient(long clientDeadlineNanos) {
-        isForClient = true;
-        deadlineNanos = clientDeadlineNanos;
+    void startForClient(WaitingClient waiting) {
+        client = waiting;
         start();
     }
 
@@ -163,14 +164,12 @@ final class RoutedCall<R extends PartitionResponse.Served>
         asked.add(target);
         inFlight = true;
         callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
-        int timeLeftMillis =
-                isForClient ? core.millisUntil(deadlineNanos) : PartitionCall.NO_DEADLINE;
+        Waiter waiter = client == null ? Waiter.NONE : client.at(core.nowNanos());
         core.send(
                 new Envelope(
                         core.self(),
                         Address.storage(target),
-                        new PartitionCall(
-                                callId, current.group(), within(current), timeLeftMillis)));
+                        new PartitionCall(callId, current.group(), within(current), waiter)));
     }
 
     /** A replica that has less of a range than the route says has to know that, and to tell. */
@@ -249,7 +248,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     private void served(PartitionResponse.Served served, PartitionRoute current) {
-        core.retries().served(waits > 1 || lateCallIds != null);
+        if (client != null) {
+            client.retries().served(waits > 1 || lateCallIds != null);
+        }
         end();
         if (request.answerType().isInstance(served)) {
             receiver.served(request.answerType().cast(served), current);
@@ -297,11 +298,11 @@ final class RoutedCall<R extends PartitionResponse.Served>
         lastReason = "a replica did not answer";
         if (isWrite() && !certainlyLost) {
             outcomeUnknown(current);
-        } else if (certainlyLost || !isForClient) {
+        } else if (certainlyLost || client == null) {
             callNext(current);
         } else {
             awaitLate(node, current);
-            if (core.retries().tryTake(core.nowNanos())) {
+            if (client.retries().tryTake(core.nowNanos())) {
                 callNext(current);
             } else {
                 waitAndLookAgain();
@@ -357,7 +358,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (ended) {
             return;
         }
-        if (!isForClient || core.retries().allows(waits, core.nowNanos())) {
+        if (client == null || client.retries().allows(waits, core.nowNanos())) {
             start();
         } else {
             waitAndLookAgain();

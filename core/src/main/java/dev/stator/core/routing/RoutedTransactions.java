@@ -65,13 +65,13 @@ final class RoutedTransactions implements TransactionPort {
             TableId table,
             PlacementKey key,
             PartitionRequest<R> request,
-            long clientDeadlineNanos,
+            WaitingClient client,
             Consumer<Reply> then) {
         Receiver<R> receiver = new Receiver<>((reply, _) -> then.accept(reply));
         RoutedCall<R> call = new RoutedCall<>(core, table, new Spot.At(key), request, receiver);
         receiver.expiry.call = call;
-        call.startForClient(clientDeadlineNanos);
-        core.agenda().after(clientDeadlineNanos - core.nowNanos(), receiver.expiry);
+        call.startForClient(client);
+        core.agenda().after(client.deadlineNanos() - core.nowNanos(), receiver.expiry);
     }
 
     @Override

@@ -21,6 +21,7 @@ import dev.stator.core.wire.MetadataMessage.FindTable;
 import dev.stator.core.wire.MetadataMessage.GroupFound;
 import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.TableFound;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -69,7 +70,6 @@ public final class Router {
     private final BiConsumer<ApiRequest, OperationContext> operations;
     private final Consumer<Envelope> sender;
     private final RouterCore core;
-    private final Admission admission = new Admission();
     private final RoutedTransactions transactionCalls;
     private final Transactions transactions;
 
@@ -118,8 +118,9 @@ public final class Router {
      * Whether {@link #start} would refuse a request of the operation for the load, so that its body
      * need not be read. It goes by the time of the last event.
      */
-    public boolean refuses(Operation operation) {
-        return runs.size() >= limits.maxRequests() || admission.refuses(operation, core.nowNanos());
+    public boolean refuses(long account, Operation operation) {
+        AccountLoad load = core.admission().loadOf(account);
+        return core.admission().refuses(load, load.limitOf(operation), core.nowNanos());
     }
 
     /** A request arrived at the given times. */
@@ -131,11 +132,14 @@ public final class Router {
             long wallMillis) {
         core.agenda().begin(nowNanos);
         transactionCalls.clock(wallMillis);
-        InFlightLimit limit = admission.limitOf(request, core.nowNanos());
-        if (runs.size() >= limits.maxRequests() || limit.refuses(core.nowNanos())) {
+        long account = Waiter.accountOf(caller.accountId());
+        AccountLoad load = core.admission().loadOf(account);
+        InFlightLimit limit = load.limitOf(request, core.nowNanos());
+        if (core.admission().refuses(load, limit, core.nowNanos())) {
             requester.fail(Overload.ROUTER.error());
             return;
         }
+        core.admission().begin(load);
         limit.begin();
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         start(
@@ -145,7 +149,8 @@ public final class Router {
                         request,
                         caller,
                         new RequestRun.Times(wallMillis, core.nowNanos(), deadline),
-                        limit),
+                        limit,
+                        new WaitingClient(account, deadline, load)),
                 false);
         core.agenda().finish();
     }
@@ -169,7 +174,9 @@ public final class Router {
         core.agenda().begin(nowNanos);
         transactionCalls.clock(wallMillis);
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
-        LoadCall.start(transactionCalls, table, rows, deadline, then);
+        WaitingClient jobs =
+                new WaitingClient(Waiter.JOBS, deadline, core.admission().loadOf(Waiter.JOBS));
+        LoadCall.start(transactionCalls, table, rows, jobs, then);
         core.agenda().finish();
     }
 
@@ -317,6 +324,7 @@ public final class Router {
 
     void ended(RequestRun run) {
         runs.remove(run.arrival().number());
+        core.admission().end(run.arrival().client().load());
     }
 
     /** The run is abandoned, and another one takes its place. */

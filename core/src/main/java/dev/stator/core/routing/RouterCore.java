@@ -27,7 +27,7 @@ final class RouterCore {
     private final Deque<Envelope> unsent = new ArrayDeque<>();
     private final Agenda agenda = new Agenda();
     private final Backoff backoff;
-    private final RetryBudget retries = new RetryBudget();
+    private final Admission admission;
     private final Meter meter = new Meter();
     private final Directory directory;
     private final NodeHealth storageHealth;
@@ -43,6 +43,7 @@ final class RouterCore {
         CallIds ids = new CallIds(seed);
         long suspicionNanos = TimeUnit.MILLISECONDS.toNanos(limits.suspicionMillis());
         backoff = new Backoff(seed);
+        admission = new Admission(limits.maxRequests());
         storageHealth = new NodeHealth(suspicionNanos);
         asks = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.askMillis()));
         reads = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
@@ -60,6 +61,15 @@ final class RouterCore {
 
     private static Set<NodeId> idsOf(List<ClusterNode> nodes) {
         return nodes.stream().map(ClusterNode::node).collect(Collectors.toUnmodifiableSet());
+    }
+
+    Admission admission() {
+        return admission;
+    }
+
+    /** Whether the nodes have served this router's requests without a standing queue lately. */
+    boolean nodesHaveRoom() {
+        return admission.nodesHaveRoom(nowNanos());
     }
 
     Address self() {
@@ -119,16 +129,6 @@ final class RouterCore {
 
     void backOff(int earlierWaits, Runnable then) {
         agenda.after(backoff.nanos(earlierWaits), then);
-    }
-
-    RetryBudget retries() {
-        return retries;
-    }
-
-    /** Returns what a call says of its client's deadline: the milliseconds left, at least one. */
-    int millisUntil(long deadlineNanos) {
-        return Math.clamp(
-                TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos()), 1, Integer.MAX_VALUE);
     }
 
     /** A read whose time is over goes on waiting for its answer, as long as a write does. */

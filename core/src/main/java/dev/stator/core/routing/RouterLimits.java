@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  *     waited for until the deadline, since it is not tried again unless nothing was done
  * @param suspicionMillis how long a node that did not answer is only asked when all others failed;
  *     then one request tries it
- * @param maxRequests requests in flight; at the bound: ServiceUnavailable
+ * @param maxRequests requests in flight; at the bound: ServiceUnavailable, but for accounts with
+ *     less than their share
  */
 public record RouterLimits(
         int deadlineMillis, int askMillis, int readMillis, int suspicionMillis, int maxRequests) {

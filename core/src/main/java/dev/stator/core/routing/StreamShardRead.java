@@ -52,6 +52,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
     }
 
     private final RouterCore core;
+    private final WaitingClient client;
     private final GroupId group;
     private final List<NodeId> members = new ArrayList<>();
 
@@ -77,15 +78,16 @@ final class StreamShardRead implements Question, ReplicaCaller {
     private int strangers;
     private int waits;
     private boolean ended;
-    private long deadlineNanos;
 
     StreamShardRead(
             RouterCore core,
+            WaitingClient client,
             PartitionDescriptor partition,
             ReadChanges request,
             boolean exact,
             Receiver receiver) {
         this.core = core;
+        this.client = client;
         this.group = new GroupId(partition.groupId());
         this.request = request;
         this.gathered = request;
@@ -103,13 +105,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         }
     }
 
-    /** Starts a read whose client waits until the deadline. */
-    void startForClient(long clientDeadlineNanos) {
-        deadlineNanos = clientDeadlineNanos;
-        start();
-    }
-
-    private void start() {
+    void start() {
         asked.clear();
         best = null;
         strangers = 0;
@@ -136,7 +132,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         if (ended) {
             return;
         }
-        if (core.retries().allows(waits, core.nowNanos())) {
+        if (client.retries().allows(waits, core.nowNanos())) {
             start();
         } else {
             core.backOff(waits++, this::retry);
@@ -222,7 +218,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 new Envelope(
                         core.self(),
                         Address.storage(target),
-                        new PartitionCall(callId, group, wanted, core.millisUntil(deadlineNanos))));
+                        new PartitionCall(callId, group, wanted, client.at(core.nowNanos()))));
     }
 
     @Override

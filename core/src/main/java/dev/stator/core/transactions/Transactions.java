@@ -39,9 +39,10 @@ import java.util.function.Consumer;
 public final class Transactions {
     /**
      * Transactions under way, those included whose clients were told that it took too long. At the
-     * bound: ServiceUnavailable.
+     * bound: ServiceUnavailable. It is twice a router's bound on requests, which one account may
+     * fill.
      */
-    private static final int OPEN_MAX = 4_096;
+    private static final int OPEN_MAX = 8_192;
 
     private static final ApiError TOO_MANY =
             new ApiError.ServiceUnavailable(

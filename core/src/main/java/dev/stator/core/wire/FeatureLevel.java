@@ -186,10 +186,7 @@ public final class FeatureLevel {
     /** Returns a router's message as it may be sent while the given level is in force. */
     public static Envelope ofRouter(Envelope envelope, int inForce) {
         return inForce < DEADLINES && envelope.message() instanceof PartitionCall call
-                ? new Envelope(
-                        envelope.from(),
-                        envelope.to(),
-                        call.withTimeLeft(PartitionCall.NO_DEADLINE))
+                ? new Envelope(envelope.from(), envelope.to(), call.with(Waiter.NONE))
                 : envelope;
     }
 

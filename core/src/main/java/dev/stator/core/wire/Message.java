@@ -68,27 +68,25 @@ public sealed interface Message
     /**
      * A router, or auto-admin for the system group, calls a replica.
      *
-     * @param timeLeftMillis for how long the client still waits. Only a call with such a deadline
-     *     may be dropped or refused for overload. It is a duration because nodes share no clock
+     * @param waiter only a call with a deadline may be dropped or refused for overload
      */
-    record PartitionCall(
-            long callId, GroupId group, PartitionRequest<?> request, int timeLeftMillis)
+    record PartitionCall(long callId, GroupId group, PartitionRequest<?> request, Waiter waiter)
             implements Message {
-        /** The time left of a call that is served however long it has waited. */
-        public static final int NO_DEADLINE = 0;
-
+        /** A call of the system, which is served however long it has waited. */
         public PartitionCall(long callId, GroupId group, PartitionRequest<?> request) {
-            this(callId, group, request, NO_DEADLINE);
+            this(callId, group, request, Waiter.NONE);
         }
 
         public boolean hasDeadline() {
-            return timeLeftMillis != NO_DEADLINE;
+            return waiter.hasDeadline();
         }
 
-        public PartitionCall withTimeLeft(int millis) {
-            return millis == timeLeftMillis
-                    ? this
-                    : new PartitionCall(callId, group, request, millis);
+        public int timeLeftMillis() {
+            return waiter.timeLeftMillis();
+        }
+
+        public PartitionCall with(Waiter other) {
+            return new PartitionCall(callId, group, request, other);
         }
 
         /** The identifier of a call of auto-admin, whose upper half names its term. */

@@ -174,6 +174,7 @@ public final class MessageCodec {
         Fields.writeGroup(writer, call.group());
         PartitionCodec.write(writer, call.request());
         if (call.hasDeadline()) {
+            writer.writeVarint(call.waiter().account());
             writer.writeVarint(call.timeLeftMillis());
         }
     }
@@ -183,7 +184,7 @@ public final class MessageCodec {
                 reader.readVarint(),
                 Fields.readGroup(reader),
                 PartitionCodec.readRequest(reader),
-                hasDeadline ? reader.readVarint32() : Message.PartitionCall.NO_DEADLINE);
+                hasDeadline ? new Waiter(reader.readVarint(), reader.readVarint32()) : Waiter.NONE);
     }
 
     private static BinaryWriter start(BinaryWriter writer, int kind) {

@@ -341,12 +341,15 @@ final class LittleCluster {
         return client;
     }
 
+    /** Sends the requests that are started from now on. */
+    Caller caller = CALLER;
+
     /** Starts a request; nothing leaves the router yet. */
     Client startOnly(Consumer<OperationContext> operation) {
         Client client = new Client();
         ApiRequest request = new DescribeLimitsRequest();
         scripts.put(request, operation);
-        router.start(client, request, CALLER, nowNanos(), WALL_MILLIS);
+        router.start(client, request, caller, nowNanos(), WALL_MILLIS);
         return client;
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** How many transactions a router carries through at a time. */
 class OpenTransactionsTest {
-    private static final int OPEN_MAX = 4_096;
+    private static final int OPEN_MAX = 8_192;
 
     private final Partitions partitions = new Partitions();
     private final Transactions transactions = new Transactions(partitions, 1);

@@ -100,7 +100,7 @@ final class Described {
     /** Whether a part of a node is as it was before messages had that part. */
     private static boolean isUnsaid(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
-                || (name.equals("timeLeftMillis") && Integer.valueOf(0).equals(value))
+                || Waiter.NONE.equals(value)
                 || (List.of("recovery", "restore", "restored").contains(name) && value == null)
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("indexUnits") && List.of().equals(value))

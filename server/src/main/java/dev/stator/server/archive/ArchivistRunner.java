@@ -1,11 +1,13 @@
 package dev.stator.server.archive;
 
+import dev.stator.core.admission.Pace;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.storage.archive.fold.Archivist;
 import dev.stator.storage.archive.fold.ArchivistOptions;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,9 @@ final class ArchivistRunner implements AutoCloseable {
     /** A hole waits for so many uploads of the other replicas. */
     private static final int HOLE_UPLOADS = 4;
 
+    /** Beside busy clients the archivist has this part of a processor, unless it is behind. */
+    private static final int LEAST_PART = 4;
+
     private static final long HOLE_MILLIS_MIN = 15_000;
 
     private final ArchiveAccess access;
@@ -40,14 +45,21 @@ final class ArchivistRunner implements AutoCloseable {
     private long restartAtNanos = System.nanoTime();
     private String lastError = "";
 
-    ArchivistRunner(String node, ArchiveAccess access, long memoryBytes) {
+    ArchivistRunner(
+            String node, ArchiveAccess access, long memoryBytes, DoubleSupplier clientLoad) {
         this.access = access;
         long holeMillis = Math.max(HOLE_MILLIS_MIN, HOLE_UPLOADS * access.uploadPeriodMillis());
         this.options =
                 ArchivistOptions.of(memoryBytes)
                         .withHoleWait(TimeUnit.MILLISECONDS.toMicros(holeMillis))
                         .withSizeBound(access.sizeBytesMax());
-        this.thread = new StepThread(node + "-archivist", this::step, this::report);
+        DoubleSupplier yieldsTo =
+                () -> archivist != null && archivist.isBehind() ? 0 : clientLoad.getAsDouble();
+        this.thread =
+                new StepThread(
+                        node + "-archivist",
+                        new PacedStep(this::step, new Pace(LEAST_PART), yieldsTo),
+                        this::report);
     }
 
     void assign(ArchiveAssignment next) {

@@ -8,6 +8,7 @@ import dev.stator.core.wire.ArchiveStatus;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /** Connects auto-admin to the spool and the archivist of its node. */
@@ -25,12 +26,13 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
             String node,
             ArchiveAccess access,
             long archivistBytes,
+            DoubleSupplier clientLoad,
             Consumer<ArchiveOrders> orders,
             Supplier<ArchiveReport> reports) {
         this.access = access;
         this.orders = orders;
         this.reports = reports;
-        this.archivist = new ArchivistRunner(node, access, archivistBytes);
+        this.archivist = new ArchivistRunner(node, access, archivistBytes, clientLoad);
     }
 
     @Override

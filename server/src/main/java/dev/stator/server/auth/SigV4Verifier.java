@@ -78,6 +78,13 @@ public final class SigV4Verifier {
                 key.accountId(), scope.accessKeyId(), scope.region(), key.operates());
     }
 
+    /** Returns the account of an access key, without proof that a request is of it. */
+    public Optional<String> accountOf(String accessKeyId) {
+        return keys == null
+                ? Optional.of(CallerIdentity.ofAnyKey(accessKeyId, "").accountId())
+                : keys.store.find(accessKeyId).map(CredentialStore.AccessKey::accountId);
+    }
+
     private static void checkAlgorithm(Signature signature) {
         if (!signature.algorithm().equals(ALGORITHM)) {
             throw Signature.incomplete(

@@ -35,8 +35,8 @@ final class EmbeddedHandler implements ApiHandler {
     }
 
     @Override
-    public boolean refuses(Operation operation, int eventLoopIndex) {
-        return routers.refuses(operation, eventLoopIndex);
+    public boolean refuses(long account, Operation operation, int eventLoopIndex) {
+        return routers.refuses(account, operation, eventLoopIndex);
     }
 
     @Override

@@ -138,9 +138,9 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     @Override
-    public boolean refuses(Operation operation, int eventLoopIndex) {
+    public boolean refuses(long account, Operation operation, int eventLoopIndex) {
         RouterRunner router = byInstance.get(eventLoopIndex);
-        return router != null && router.refuses(operation);
+        return router != null && router.refuses(account, operation);
     }
 
     /** Tells whether the router of a call can ask a MemDS node. */

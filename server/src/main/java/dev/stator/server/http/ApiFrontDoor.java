@@ -68,9 +68,10 @@ final class ApiFrontDoor {
     }
 
     /** Whether the request would be refused for the load, as far as its head tells. */
-    boolean refuses(HttpRequest request, LoopContext loop) {
+    boolean refuses(HttpRequest request, Sender sender, LoopContext loop) {
         Optional<Operation> operation = operationOf(request);
-        return operation.isPresent() && handler.refuses(operation.get(), loop.index());
+        return operation.isPresent()
+                && handler.refuses(sender.account(), operation.get(), loop.index());
     }
 
     /** Answers a request whose body was dropped unread. */
@@ -148,7 +149,8 @@ final class ApiFrontDoor {
             throw unlessMalformed(body, new ApiException(new ApiError.UnknownOperation("")));
         }
         exchange.isOf(operation.get());
-        if (handler.refuses(operation.get(), exchange.loop().index())) {
+        if (handler.refuses(
+                exchange.sender().account(), operation.get(), exchange.loop().index())) {
             throw new ApiException(Overload.ROUTER.error());
         }
         CallerIdentity caller;
@@ -168,6 +170,7 @@ final class ApiFrontDoor {
         } catch (ApiException refused) {
             throw unlessMalformed(body, refused);
         }
+        exchange.sender().verified(caller.accountId());
         if (body.length() == 0) {
             throw new ApiException(MALFORMED);
         }

@@ -14,10 +14,10 @@ public interface ApiHandler {
     void handle(ApiCall call);
 
     /**
-     * Whether a request of the operation would be refused for the load, so that it need not be
-     * read. Called by the event loop with that index.
+     * Whether a request of the account and operation would be refused for the load, so that it need
+     * not be read. Called by the event loop with that index.
      */
-    default boolean refuses(Operation operation, int eventLoopIndex) {
+    default boolean refuses(long account, Operation operation, int eventLoopIndex) {
         return false;
     }
 

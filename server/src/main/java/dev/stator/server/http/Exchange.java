@@ -27,6 +27,7 @@ final class Exchange {
     private final boolean crossOrigin;
     private final @Nullable String acceptEncoding;
     private final byte[] contentType;
+    private final BufferBudget.Part memory;
     private final Reservation reservation;
     private boolean keepAlive;
     private boolean readiness;
@@ -34,9 +35,10 @@ final class Exchange {
     private @Nullable Response response;
     private @Nullable Operation operation;
 
-    Exchange(HttpConnection connection, HttpRequest request, Times times, BufferBudget budget) {
+    Exchange(HttpConnection connection, HttpRequest request, Times times) {
         this.connection = connection;
-        reservation = new Reservation(budget);
+        memory = connection.sender().memory();
+        reservation = new Reservation(memory);
         receivedAtNanos = times.receivedAtNanos;
         deadlineNanos = times.deadlineNanos;
         HttpHeaders headers = request.headers();
@@ -79,6 +81,16 @@ final class Exchange {
 
     RequestId requestId() {
         return requestId;
+    }
+
+    /** Returns the sender of the connection's latest request. */
+    Sender sender() {
+        return connection.sender();
+    }
+
+    /** Returns the part of the budget that holds the request and its response. */
+    BufferBudget.Part memory() {
+        return memory;
     }
 
     Reservation reservation() {
@@ -147,10 +159,10 @@ final class Exchange {
     }
 
     /** The client has gone: frees the response, and lets no other come. */
-    void discard(BufferBudget budget) {
+    void discard() {
         answered.set(true);
         if (response != null) {
-            budget.giveBack(response.bodyBytes());
+            memory.giveBack(response.bodyBytes());
             response.discard();
             response = null;
         }

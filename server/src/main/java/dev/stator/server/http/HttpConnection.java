@@ -47,6 +47,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** A body of this length is not even kept where its request would be refused for the load. */
     private static final int LONG_BODY_BYTES = 16 << 10;
 
+    /** The client has had the time to read the last answer of a connection that is idle so long. */
+    private static final long UNUSED_NANOS = Duration.ofSeconds(1).toNanos();
+
     private enum State {
         OPEN,
         LAST,
@@ -56,6 +59,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final ServerContext server;
     private final LoopContext loop;
     private final SocketChannel channel;
+    private final Sender sender;
     private final RequestAssembly assembly;
     private final Queue<Exchange> pending = new ArrayDeque<>();
 
@@ -74,6 +78,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean inputEnded;
     private boolean flushScheduled;
     private boolean gone;
+    private boolean hasAnswered;
     private long idleSinceNanos = System.nanoTime();
     private long headSinceNanos;
     private long lingerSinceNanos;
@@ -85,9 +90,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         this.server = server;
         this.loop = loop;
         this.channel = channel;
+        sender =
+                new Sender(
+                        server.verifier(),
+                        server.budget(),
+                        account -> server.openConnections().usedBy(this, account));
         assembly =
-                new RequestAssembly(
-                        server.config().limits().bodyBytes(), server.budget(), channel.alloc());
+                new RequestAssembly(server.config().limits().bodyBytes(), sender, channel.alloc());
+    }
+
+    Sender sender() {
+        return sender;
     }
 
     LoopContext loop() {
@@ -120,7 +133,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         assembly.clear();
         dropParts();
         for (Exchange exchange : pending) {
-            exchange.discard(server.budget());
+            exchange.discard();
         }
         pending.clear();
         ctx.fireChannelInactive();
@@ -178,7 +191,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void onHead(HttpRequest request) {
         if (HttpUtil.getContentLength(request, 0L) >= LONG_BODY_BYTES
-                && server.frontDoor().refuses(request, loop)) {
+                && server.frontDoor().refuses(request, sender, loop)) {
             assembly.drop(Overload.ROUTER);
         }
         continueIfExpected(request);
@@ -211,8 +224,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private Exchange newExchange(HttpRequest request) {
         long now = System.nanoTime();
         long answerNanos = server.config().timeouts().answer().toNanos();
-        return new Exchange(
-                this, request, new Exchange.Times(now, now + answerNanos), server.budget());
+        return new Exchange(this, request, new Exchange.Times(now, now + answerNanos));
     }
 
     /** Answers with a bare status, and takes no more: where the next request begins is unknown. */
@@ -294,7 +306,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             response.discard();
             return;
         }
-        server.budget().take(response.bodyBytes());
+        exchange.memory().take(response.bodyBytes());
         exchange.setResponse(response);
         writeReady();
     }
@@ -317,12 +329,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void write(Exchange exchange, Response response) {
+        hasAnswered = true;
         boolean last = !exchange.keepAlive() || (state == State.LAST && pending.isEmpty());
         Connection connection = exchange.isHttp10() ? Connection.KEEP_ALIVE : Connection.OPEN;
         ByteBuf bytes =
                 response.encode(loop.head(), loop.date(), last ? Connection.CLOSE : connection);
         int bodyBytes = response.bodyBytes();
-        BufferBudget budget = server.budget();
+        BufferBudget.Part budget = exchange.memory();
         var _ =
                 channel.write(bytes)
                         .addListener(written -> {
@@ -348,6 +361,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     // The end.
+
+    /** Makes room for another connection. One that is not in use is closed without lingering. */
+    void evict() {
+        if (pending.isEmpty()
+                && (!hasAnswered || System.nanoTime() - idleSinceNanos >= UNUSED_NANOS)) {
+            close();
+        } else {
+            closeWhenDone();
+        }
+    }
 
     /** Lets the requests in work be answered, and takes no more. */
     void closeWhenDone() {
@@ -403,7 +426,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         close();
     }
 
-    private void close() {
+    void close() {
         var _ = channel.close();
     }
 

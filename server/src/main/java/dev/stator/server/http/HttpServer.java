@@ -91,11 +91,12 @@ public final class HttpServer implements AutoCloseable {
                 new ServerContext(
                         config,
                         tls,
+                        verifier,
                         new ApiFrontDoor(
                                 json, verifier, responses, handler, config.limits().bodyBytes()),
                         responses,
                         new BufferBudget(config.limits().bufferedBytes()),
-                        new ConnectionCount(config.limits().connections()));
+                        new OpenConnections(config.limits().connections()));
         MultiThreadIoEventLoopGroup group =
                 sharedThreads.orElseGet(() -> SocketThreads.start("http", config.eventLoops()));
         Optional<MultiThreadIoEventLoopGroup> own =
@@ -144,14 +145,16 @@ public final class HttpServer implements AutoCloseable {
             ServerContext context,
             IdentityHashMap<EventLoop, LoopContext> loops,
             SocketChannel channel) {
-        ConnectionCount count = context.openConnections();
+        OpenConnections count = context.openConnections();
         LoopContext loop = loops.get(channel.eventLoop());
-        if (loop == null || !count.tryOpen()) {
+        HttpConnection connection =
+                loop == null ? null : new HttpConnection(context, loop, channel);
+        if (connection == null || !count.tryOpen(connection)) {
             LOG.debug("A connection was not taken: there are {}", count);
             var _ = channel.close();
             return;
         }
-        var _ = channel.closeFuture().addListener(closed -> count.close());
+        var _ = channel.closeFuture().addListener(closed -> count.close(connection));
         HttpServerConfig.Limits limits = context.config().limits();
         HttpDecoderConfig decoding =
                 new HttpDecoderConfig()
@@ -160,9 +163,7 @@ public final class HttpServer implements AutoCloseable {
                         .setMaxChunkSize(CHUNK_BYTES_MAX);
         context.tls()
                 .ifPresent(identity -> channel.pipeline().addLast(tls(context, identity, channel)));
-        channel.pipeline()
-                .addLast(new HttpRequestDecoder(decoding))
-                .addLast(new HttpConnection(context, loop, channel));
+        channel.pipeline().addLast(new HttpRequestDecoder(decoding)).addLast(connection);
     }
 
     /** A client that does not even come to an agreement is given as long as for a body. */

@@ -47,7 +47,7 @@ public record HttpServerConfig(
     /**
      * Bounds on what clients can make the server hold.
      *
-     * @param connections open at a time; one more is closed at once
+     * @param connections open at a time; see {@link OpenConnections} for what becomes of one more
      * @param bodyBytes of a request, also after decompression; more is answered with 413
      * @param headerBytes of all headers; more is answered with 400
      * @param requestLineBytes more is answered with 400

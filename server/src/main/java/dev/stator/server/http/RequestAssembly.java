@@ -19,7 +19,8 @@ final class RequestAssembly {
     private static final int BODY_BYTES_INITIAL_MAX = 64 * 1024;
 
     private final int bodyBytesMax;
-    private final BufferBudget budget;
+    private final Sender sender;
+    private BufferBudget.Part budget;
     private final ByteBufAllocator allocator;
     private @Nullable HttpRequest head;
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
@@ -27,9 +28,10 @@ final class RequestAssembly {
     private long receivedBytes;
     private @Nullable Overload refusal;
 
-    RequestAssembly(int bodyBytesMax, BufferBudget budget, ByteBufAllocator allocator) {
+    RequestAssembly(int bodyBytesMax, Sender sender, ByteBufAllocator allocator) {
         this.bodyBytesMax = bodyBytesMax;
-        this.budget = budget;
+        this.sender = sender;
+        this.budget = sender.memory();
         this.allocator = allocator;
     }
 
@@ -41,6 +43,8 @@ final class RequestAssembly {
     /** Begins a request. Returns a status if it must be refused. */
     Optional<HttpResponseStatus> begin(HttpRequest request) {
         head = request;
+        sender.begin(request);
+        budget = sender.memory();
         if (request.decoderResult().isFailure()) {
             return Optional.of(HttpResponseStatus.BAD_REQUEST);
         }

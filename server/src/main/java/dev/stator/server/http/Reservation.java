@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Reservation {
     private static final long RELEASED = Long.MIN_VALUE / 2;
 
-    private final BufferBudget budget;
+    private final BufferBudget.Part budget;
 
     /** Below zero once it is released. */
     private final AtomicLong heldBytes = new AtomicLong();
 
-    Reservation(BufferBudget budget) {
+    Reservation(BufferBudget.Part budget) {
         this.budget = budget;
     }
 

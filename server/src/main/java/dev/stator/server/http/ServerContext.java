@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.tls.TlsIdentity;
 import java.util.Optional;
 
@@ -13,7 +14,8 @@ import java.util.Optional;
 record ServerContext(
         HttpServerConfig config,
         Optional<TlsIdentity> tls,
+        SigV4Verifier verifier,
         ApiFrontDoor frontDoor,
         HttpResponses responses,
         BufferBudget budget,
-        ConnectionCount openConnections) {}
+        OpenConnections openConnections) {}

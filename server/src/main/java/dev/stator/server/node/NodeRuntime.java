@@ -179,6 +179,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                 plan.name(),
                 access,
                 plan.memory().archivistBytes(),
+                () -> ShardRunner.clientLoad(shards),
                 orders -> {
                     spool.ifPresent(own -> own.obey(orders));
                     witness.obey(orders);

@@ -30,8 +30,8 @@ record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements
             new ApiError.ServiceUnavailable("The node does not know which tables there are");
 
     @Override
-    public boolean refuses(Operation operation, int eventLoopIndex) {
-        return routers.refuses(operation, eventLoopIndex);
+    public boolean refuses(long account, Operation operation, int eventLoopIndex) {
+        return routers.refuses(account, operation, eventLoopIndex);
     }
 
     @Override

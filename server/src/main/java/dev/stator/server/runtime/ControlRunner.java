@@ -64,7 +64,7 @@ public final class ControlRunner implements EventLoop.Owner {
         boolean hasBuckets = plan.jobs().buckets().isPresent();
         this.jobs =
                 plan.archive().isPresent() || hasBuckets
-                        ? Optional.of(new JobRunner(plan, this::jobsFailed))
+                        ? Optional.of(new JobRunner(plan, replicas::clientLoad, this::jobsFailed))
                         : Optional.empty();
         this.admin =
                 new AutoAdmin(

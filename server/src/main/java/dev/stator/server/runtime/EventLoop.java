@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain #offer bounded} here; the rest by what feeds it (the bytes of the requests that HTTP
  * has taken, one completion for each read or write).
  *
- * <p>Calls of clients {@linkplain #offerLast wait apart}, behind the other tasks: replication and
+ * <p>Calls of clients {@linkplain #runLast wait apart}, behind the other tasks: replication and
  * completions finish work that is paid for, while a call begins more.
  */
 public final class EventLoop implements AutoCloseable {
@@ -33,6 +33,11 @@ public final class EventLoop implements AutoCloseable {
     /** What a message takes in memory besides its bytes on the wire. */
     private static final int MESSAGE_BYTES = 256;
 
+    /** The calls of clients. Each run takes one of them. */
+    interface Calls extends Runnable {
+        boolean hasWork();
+    }
+
     /** What the owner does besides single tasks. */
     public interface Owner {
         /** A batch of tasks was run. */
@@ -50,11 +55,8 @@ public final class EventLoop implements AutoCloseable {
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Runnable> urgentTasks = new ConcurrentLinkedQueue<>();
-    private final ConcurrentLinkedQueue<Runnable> calls = new ConcurrentLinkedQueue<>();
+    private @Nullable Calls calls;
     private final AtomicLong offeredBytes = new AtomicLong();
-
-    /** The part of the offered bytes that is of calls. */
-    private final AtomicLong callBytes = new AtomicLong();
 
     private final LongSupplier clock;
     private final Consumer<Throwable> onFailure;
@@ -147,31 +149,19 @@ public final class EventLoop implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Like {@link #offer} for the call of a client, which runs behind all other tasks. Calls take
-     * half of the bytes at most, so that they never have a message of replication dropped.
-     */
-    public boolean offerLast(Runnable call, int wireBytes, long waitingBytesMax) {
-        if (wireBytes == 0) {
-            calls.add(call);
-        } else if (callBytes.get() >= waitingBytesMax / 2
-                || offeredBytes.get() >= waitingBytesMax) {
-            return false;
-        } else {
-            long bytes = (long) MESSAGE_BYTES + wireBytes;
-            countCall(bytes);
-            calls.add(() -> {
-                countCall(-bytes);
-                call.run();
-            });
-        }
-        thread.wake();
-        return true;
+    /** Gives the loop the calls that it runs behind all other tasks; before it starts. */
+    void runLast(Calls waiting) {
+        calls = waiting;
     }
 
-    private void countCall(long bytes) {
-        callBytes.addAndGet(bytes);
-        offeredBytes.addAndGet(bytes);
+    /** Tells the loop that its calls have work. May be called by any thread. */
+    void wake() {
+        thread.wake();
+    }
+
+    /** Returns the bytes of the offered messages that wait. By any thread. */
+    long offeredBytes() {
+        return offeredBytes.get();
     }
 
     /** Like {@link #execute}, before all tasks that are not urgent. */
@@ -245,7 +235,11 @@ public final class EventLoop implements AutoCloseable {
 
     /** Whether there is something to do before the tick that the last turn told of. */
     boolean hasWork() {
-        return closed || isNew || !tasks.isEmpty() || !urgentTasks.isEmpty() || !calls.isEmpty();
+        return closed || isNew || !tasks.isEmpty() || !urgentTasks.isEmpty() || hasCalls();
+    }
+
+    private boolean hasCalls() {
+        return calls != null && calls.hasWork();
     }
 
     /** Whether it will run nothing any more. */
@@ -282,7 +276,7 @@ public final class EventLoop implements AutoCloseable {
 
     private @Nullable Runnable nextCall() {
         callsRun++;
-        return calls.poll();
+        return hasCalls() ? calls : null;
     }
 
     /** A batch that is full still runs a few calls, for as long again at most. */

@@ -1,9 +1,14 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.admission.CallCost;
+import dev.stator.core.admission.Pace;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.LoadPort;
+import dev.stator.model.ItemSize;
 import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.archive.OldArchiveRunner;
+import dev.stator.server.archive.PacedStep;
 import dev.stator.server.archive.StepThread;
 import dev.stator.server.transfer.TransferRuns;
 import dev.stator.storage.archive.jobs.ArchiveSource;
@@ -15,17 +20,22 @@ import dev.stator.storage.archive.old.OldSource;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 
 /**
  * Runs the worker of a node on a thread of its own. The worker has jobs only while the node's
  * auto-admin leads.
  */
 final class JobRunner implements AutoCloseable {
+    /** Beside busy clients the jobs have this part of a processor, their writes included. */
+    private static final int LEAST_PART = 20;
+
     private final ArchiveWorker worker;
+    private final PacedStep steps;
     private final StepThread thread;
     private final Optional<OldArchiveRunner> old;
 
-    JobRunner(NodePlan plan, Consumer<Throwable> onFailure) {
+    JobRunner(NodePlan plan, DoubleSupplier clientLoad, Consumer<Throwable> onFailure) {
         old =
                 plan.archive()
                         .map(archive ->
@@ -39,8 +49,18 @@ final class JobRunner implements AutoCloseable {
                 new ArchiveWorker(
                         source,
                         new TransferRuns(plan.jobs().buckets(), source),
-                        new JobRun.Surroundings(plan.jobs().loads(), System::nanoTime, this::wake));
-        thread = new StepThread(plan.name() + "-jobs", worker::step, onFailure);
+                        new JobRun.Surroundings(
+                                counted(plan.jobs().loads()), System::nanoTime, this::wake));
+        steps = new PacedStep(worker::step, new Pace(LEAST_PART), clientLoad);
+        thread = new StepThread(plan.name() + "-jobs", steps, onFailure);
+    }
+
+    /** What a step loads is part of its cost. */
+    private LoadPort counted(LoadPort port) {
+        return (table, rows, then) -> {
+            rows.forEach(row -> steps.causes(CallCost.ofWrite(ItemSize.of(row.item()))));
+            port.load(table, rows, then);
+        };
     }
 
     private static ItemSource sourceOf(NodePlan plan, Optional<OldArchiveRunner> old) {

@@ -20,6 +20,11 @@ import java.util.function.IntSupplier;
  */
 public record OwnReplicas(
         NodeId self, List<ShardRunner> shards, FileScrub files, IntSupplier featureLevel) {
+    /** Returns how busy clients keep the node, from 0 to 1. */
+    double clientLoad() {
+        return ShardRunner.clientLoad(shards);
+    }
+
     void describe(AdminRequest.ToEachNode request, Consumer<AdminResponse> reply) {
         switch (request) {
             case AdminRequest.DescribeScrubs(List<GroupId> groups, ScrubOrder order) -> {

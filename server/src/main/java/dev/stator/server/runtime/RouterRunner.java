@@ -196,8 +196,8 @@ public final class RouterRunner {
     }
 
     /** See {@link Router#refuses}; to be called on the event loop. */
-    public boolean refuses(Operation operation) {
-        return router.refuses(operation);
+    public boolean refuses(long account, Operation operation) {
+        return router.refuses(account, operation);
     }
 
     /** Runs a request; to be called on the event loop. */

@@ -1,5 +1,7 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.admission.FairQueue;
+import dev.stator.core.admission.TrackedAccounts;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,9 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the scans of one table from holding up those of others. Each table has a lane, in which its
- * scans wait in their order. A lane has only some of the threads at a time, and fewer while its
- * scans take long. The partitions bound how many scans wait.
+ * Keeps the scans of one table or account from holding up those of others. Each table has a lane,
+ * in which its scans wait in their order. A lane has only some of the threads at a time, and fewer
+ * while its scans take long. The partitions bound how many scans wait.
+ *
+ * <p>The scans that their lanes let pass get the threads through a {@link FairQueue}, by account
+ * and by the time that they take. No account gets the last thread.
  *
  * <p>For any thread.
  */
@@ -19,37 +24,87 @@ final class ScanLanes {
     /** A full page takes less, unless many deleted items lie between its items. */
     static final long LONG_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    private final Executor threads;
-    private final int threadsOfALane;
-    private final int threadsOfASlowLane;
+    /** How many threads there are, and how many of them a lane gets. */
+    record Threads(int all, int ofALane, int ofASlowLane) {}
+
+    private final Executor executor;
+    private final Threads threads;
     private final LongSupplier clock;
 
-    /** Those with a scan that runs. */
+    /** Those that have let a scan pass which has not ended. */
     private final Map<Long, Lane> lanes = new HashMap<>();
 
+    private final FairQueue<Account> turns = new FairQueue<>();
+    private final TrackedAccounts<Account> accounts =
+            new TrackedAccounts<>(_ -> new Account(), account -> account.scans == 0);
+    private int running;
     private boolean stopped;
 
     private static final class Lane {
-        private final Queue<Runnable> waiting = new ArrayDeque<>();
-        private int running;
+        private final long id;
+        private final Queue<Scan> waiting = new ArrayDeque<>();
+        private int passed;
         private boolean lastTookLong;
+
+        Lane(long id) {
+            this.id = id;
+        }
     }
 
-    ScanLanes(Executor threads, int threadsOfALane, int threadsOfASlowLane) {
-        this(threads, threadsOfALane, threadsOfASlowLane, System::nanoTime);
+    private final class Account {
+        private final FairQueue<Account>.Flow flow = turns.newFlow(this, 1);
+
+        /** The scans that their lanes have let pass, and that wait for a thread. */
+        private final Queue<Scan> passed = new ArrayDeque<>();
+
+        private int scans;
+        private int running;
+        private long lastTookNanos;
+
+        /** What the running scans were charged in advance. */
+        private long prepaidNanos;
+
+        /**
+         * A scan is expected to take as long as the last one, or an account would begin several.
+         */
+        void begin() {
+            running++;
+            prepay(running * lastTookNanos);
+        }
+
+        void end(long tookNanos) {
+            running--;
+            scans--;
+            lastTookNanos = tookNanos;
+            prepaidNanos -= tookNanos;
+            prepay(0);
+        }
+
+        private void prepay(long nanos) {
+            flow.charge(Math.max(0, nanos - prepaidNanos));
+            prepaidNanos = Math.max(prepaidNanos, nanos);
+            tellQueue();
+        }
+
+        void tellQueue() {
+            flow.setReady(!passed.isEmpty() && running < threads.all() - 1);
+        }
     }
 
-    ScanLanes(Executor threads, int threadsOfALane, int threadsOfASlowLane, LongSupplier clock) {
+    private record Scan(Lane lane, Account account, Runnable work) {}
+
+    ScanLanes(Executor executor, Threads threads, LongSupplier clock) {
+        this.executor = executor;
         this.threads = threads;
-        this.threadsOfALane = threadsOfALane;
-        this.threadsOfASlowLane = threadsOfASlowLane;
         this.clock = clock;
     }
 
-    synchronized void execute(long id, Runnable scan) {
-        Lane lane = lanes.computeIfAbsent(id, _ -> new Lane());
-        lane.waiting.add(scan);
-        startWaiting(id, lane);
+    synchronized void execute(long laneId, long accountNumber, Runnable work) {
+        Lane lane = lanes.computeIfAbsent(laneId, Lane::new);
+        Account account = accounts.of(accountNumber);
+        account.scans++;
+        lane.waiting.add(new Scan(lane, account, work));
+        startWaiting(lane);
     }
 
     /** No further scan begins. */
@@ -57,30 +112,44 @@ final class ScanLanes {
         stopped = true;
     }
 
-    private void startWaiting(long id, Lane lane) {
-        int runningMax = lane.lastTookLong ? threadsOfASlowLane : threadsOfALane;
-        while (!stopped && lane.running < runningMax && !lane.waiting.isEmpty()) {
-            Runnable scan = lane.waiting.remove();
-            lane.running++;
-            threads.execute(() -> run(id, lane, scan));
+    private void startWaiting(Lane lane) {
+        int passedMax = lane.lastTookLong ? threads.ofASlowLane() : threads.ofALane();
+        while (lane.passed < passedMax && !lane.waiting.isEmpty()) {
+            Scan scan = lane.waiting.remove();
+            lane.passed++;
+            scan.account().passed.add(scan);
+            scan.account().tellQueue();
+        }
+        while (!stopped && running < threads.all()) {
+            Account account = turns.next();
+            if (account == null) {
+                return;
+            }
+            Scan scan = account.passed.remove();
+            running++;
+            account.begin();
+            executor.execute(() -> run(scan));
         }
     }
 
-    private void run(long id, Lane lane, Runnable scan) {
+    private void run(Scan scan) {
         long beganNanos = clock.getAsLong();
         try {
-            scan.run();
+            scan.work().run();
         } finally {
-            ended(id, lane, clock.getAsLong() - beganNanos);
+            ended(scan, clock.getAsLong() - beganNanos);
         }
     }
 
-    private synchronized void ended(long id, Lane lane, long tookNanos) {
-        lane.running--;
+    private synchronized void ended(Scan scan, long tookNanos) {
+        running--;
+        scan.account().end(Math.max(tookNanos, 0));
+        Lane lane = scan.lane();
+        lane.passed--;
         lane.lastTookLong = tookNanos >= LONG_SCAN_NANOS;
-        startWaiting(id, lane);
-        if (lane.running == 0) {
-            lanes.remove(id);
+        startWaiting(lane);
+        if (lane.passed == 0) {
+            lanes.remove(lane.id);
         }
     }
 }

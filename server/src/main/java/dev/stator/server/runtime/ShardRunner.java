@@ -1,5 +1,7 @@
 package dev.stator.server.runtime;
 
+import dev.stator.core.admission.ClientCalls;
+import dev.stator.core.admission.ClientCalls.Arrival;
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.node.ReplicaStatus;
@@ -23,7 +25,6 @@ import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.MetadataMessage;
-import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ScrubOrder;
 import dev.stator.core.wire.ScrubReport;
@@ -64,13 +65,10 @@ import org.slf4j.LoggerFactory;
 public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.Shard {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRunner.class);
 
-    private static final PartitionResponse TOO_BUSY =
-            new PartitionResponse.Unavailable("too many messages wait for the node");
-
     /** Decoded items of short attributes take about so many times their stored size. */
     private static final int DECODED_TIMES = 4;
 
-    /** Among the {@link ScanLanes}; no key of the store begins like it. */
+    /** Its lane and account in the {@link ScanLanes}; no key of the store begins like it. */
     private static final long CHANGE_LOG_LANE = Long.MAX_VALUE;
 
     /** What a shard shares with the rest of its node. */
@@ -137,10 +135,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     private final EventLoop loop;
     private volatile long logBytes;
     private volatile long snapshotBytes;
+    private volatile double clientLoad;
     private final StorageShard shard;
     private final ShardGets gets;
     private final Optional<ShardScrub> scrub;
-    private final ClientCalls clientCalls = new ClientCalls(this::take, this::send);
+    private final ShardCalls clientCalls;
     private final SplitLimits splitLimits = SplitProperties.limits();
 
     /** Of the present batch of tasks. Owned by the loop. */
@@ -153,6 +152,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
         this.node = node;
         this.setup = setup;
         this.loop = loop;
+        // Calls take half of the bytes at most, so they never have a message of replication
+        // dropped.
+        this.clientCalls = new ShardCalls(node.incomingBytesMax() / 2, this::take, this::send);
+        loop.runLast(clientCalls);
         this.gets = new ShardGets(node::store, node::readers, loop, node::fail);
         this.scrub =
                 node.scrub().map(shared -> new ShardScrub(node, shared, this::resume, this::copy));
@@ -200,23 +203,35 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
         }
         if (envelope.message() instanceof Message.BetweenNodes) {
             loop.executeFirst(() -> take(envelope));
-        } else if (!offer(envelope, wireBytes)
-                && envelope.message() instanceof Message.PartitionCall call) {
-            node.send(
-                    new Envelope(
-                            envelope.to(),
-                            envelope.from(),
-                            new Message.PartitionAnswer(call.callId(), TOO_BUSY)));
+        } else if (envelope.message() instanceof Message.PartitionCall call) {
+            Arrival arrival = new Arrival(envelope, call, wireBytes, System.nanoTime());
+            if (!(call.hasDeadline() ? offer(arrival) : offer(envelope, wireBytes))) {
+                node.send(arrival.refusal(ClientCalls.TOO_BUSY));
+            }
+        } else {
+            var _ = offer(envelope, wireBytes);
         }
     }
 
+    private boolean offer(Arrival call) {
+        boolean isTaken =
+                (call.wireBytes() == 0 || loop.offeredBytes() < bytesBesideCalls())
+                        && clientCalls.offer(call);
+        loop.wake();
+        return isTaken;
+    }
+
     private boolean offer(Envelope envelope, int wireBytes) {
-        if (envelope.message() instanceof Message.PartitionCall call && call.hasDeadline()) {
-            long arrivedNanos = System.nanoTime();
-            Runnable task = () -> clientCalls.take(envelope, call, arrivedNanos, System.nanoTime());
-            return loop.offerLast(task, wireBytes, node.incomingBytesMax());
-        }
-        return loop.offer(() -> take(envelope), wireBytes, node.incomingBytesMax());
+        return loop.offer(() -> take(envelope), wireBytes, bytesBesideCalls());
+    }
+
+    private long bytesBesideCalls() {
+        return node.incomingBytesMax() - clientCalls.bytes();
+    }
+
+    /** Returns the highest {@link StorageShard#clientLoad} at the last ticks; by any thread. */
+    public static double clientLoad(List<ShardRunner> shards) {
+        return shards.stream().mapToDouble(each -> each.clientLoad).max().orElse(0);
     }
 
     /** Returns how many calls of clients were refused for their waiting time; by any thread. */
@@ -358,6 +373,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public void onTick(long nowNanos) {
         shard.onTick(nowNanos);
+        clientCalls.onTick();
+        clientLoad = shard.clientLoad(nowNanos);
         logBytes = shard.logBytes();
         snapshotBytes = shard.snapshotBytes();
     }
@@ -371,6 +388,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
     @Override
     public void send(Envelope envelope) {
+        clientCalls.leaving(envelope);
         unsent.add(envelope);
     }
 
@@ -434,7 +452,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     public void scanStore(StoreScan scan, Runnable then, Consumer<String> damaged) {
         long table = ByteBuffer.wrap(Arrays.copyOf(scan.range().from(), Long.BYTES)).getLong();
         Read reading = () -> node.readers().deliver(loop, scanNow(node.store(), scan), then);
-        node.readers().scan(table, () -> read(reading, damaged));
+        node.readers().scan(table, scan.account(), () -> read(reading, damaged));
     }
 
     /** Returns what the collector may hold now, in bytes of heap. */
@@ -478,7 +496,7 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
                                     .read(group, afterLsn, toLsn, ChangeVisitor.of(collector));
                     loop.execute(() -> then.accept(completeFrom));
                 };
-        node.readers().scan(CHANGE_LOG_LANE, () -> read(reading, _ -> {}));
+        node.readers().scan(CHANGE_LOG_LANE, CHANGE_LOG_LANE, () -> read(reading, _ -> {}));
     }
 
     @Override

@@ -42,7 +42,12 @@ public final class StoreReaders {
         this.scanThreads = threads(scanners, name + "-scan-");
         this.scans =
                 new ScanLanes(
-                        scanThreads, scanners / 2, Math.clamp(processors / 2, 1, scanners / 2));
+                        scanThreads,
+                        new ScanLanes.Threads(
+                                scanners,
+                                scanners / 2,
+                                Math.clamp(processors / 2, 1, scanners / 2)),
+                        System::nanoTime);
         this.resultKibMax = Math.toIntExact(resultBytes >> KIB_SHIFT);
         this.resultKib = new Semaphore(resultKibMax, true);
     }
@@ -57,8 +62,8 @@ public final class StoreReaders {
     }
 
     /** See {@link ScanLanes}. */
-    void scan(long lane, Runnable scan) {
-        scans.execute(lane, scan);
+    void scan(long lane, long account, Runnable scan) {
+        scans.execute(lane, account, scan);
     }
 
     /** By a reader: has a loop take what was read, and waits while too much does. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.stator.server.http.RawClient.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -182,26 +183,51 @@ class HostileClientsTest {
         await().until(() -> server.bufferedBytes() == 0);
     }
 
+    private static String ofAccount(int number, String request) {
+        return request.replace("Credential=key/", "Credential=%012d/".formatted(number));
+    }
+
     @Test
-    void moreConnectionsThanTheBoundAreClosedAtOnce() throws Exception {
+    void bodiesThatFillTheBudgetLeaveRoomForAnotherAccount() throws Exception {
         List<RawClient> clients = new ArrayList<>();
         try {
-            for (int i = 0; i < 99; i++) {
-                RawClient client = new RawClient(server);
-                clients.add(client);
-                assertThat(client.exchange(RawClient.listTables("abc")).status()).isEqualTo(200);
+            for (int i = 0; i < 10; i++) {
+                clients.add(new RawClient(server));
+                String head = ofAccount(1, RawClient.post("ListTables", 100_000));
+                clients.getLast().send(head + "a".repeat(99_990));
             }
-            try (RawClient oneMore = new RawClient(server)) {
-                assertThat(oneMore.isClosed()).isTrue();
-            }
+            await().until(() -> server.bufferedBytes() >= 999_900);
+
+            String body = "{" + " ".repeat(5_000) + "}";
+            String request = RawClient.post("ListTables", body.length()) + body;
+            assertThat(good.exchange(request).status()).isEqualTo(200);
+            assertThat(good.exchange(ofAccount(1, request)).status()).isEqualTo(503);
         } finally {
             for (RawClient client : clients) {
                 client.close();
             }
         }
-        await().until(() -> server.openConnections() == 1);
-        try (RawClient client = new RawClient(server)) {
-            assertThat(client.exchange(RawClient.listTables("abc")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void atTheBoundTheAccountWithTheMostConnectionsLosesItsOldest() throws Exception {
+        List<RawClient> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 150; i++) {
+                clients.add(new RawClient(server));
+                String request = ofAccount(1, RawClient.listTables("abc"));
+                assertThat(clients.getLast().exchange(request).status()).isEqualTo(200);
+                await().pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() -> server.openConnections() <= 106);
+            }
+
+            assertThat(clients.getFirst().isClosed()).isTrue();
+            assertGoodIsServed();
+        } finally {
+            for (RawClient client : clients) {
+                client.close();
+            }
         }
     }
 

@@ -14,11 +14,17 @@ class ScanLanesTest {
 
     private final List<String> done = new ArrayList<>();
     private long nowNanos;
-    private final ScanLanes lanes = new ScanLanes(started::add, 2, 1, () -> nowNanos);
+    private final ScanLanes lanes =
+            new ScanLanes(started::add, new ScanLanes.Threads(4, 2, 1), () -> nowNanos);
 
     private void scan(long table, String name, long nanos) {
+        scan(1, table, name, nanos);
+    }
+
+    private void scan(long account, long table, String name, long nanos) {
         lanes.execute(
                 table,
+                account,
                 () -> {
                     nowNanos += nanos;
                     done.add(name);
@@ -54,6 +60,33 @@ class ScanLanesTest {
 
         started.remove().run();
         assertThat(started).hasSize(2);
+    }
+
+    @Test
+    void anAccountWithManyTablesLeavesAThreadToOthers() {
+        for (int table = 0; table < 50; table++) {
+            scan(1, table, "many", 0);
+        }
+        assertThat(started).hasSize(3);
+
+        scan(2, 50, "other", 0);
+
+        assertThat(started).hasSize(4);
+    }
+
+    @Test
+    void accountsGetEqualTimeWhateverTheirTablesAndPages() {
+        for (int i = 0; i < 2_000; i++) {
+            scan(1, i % 40, "long", 10_000);
+            scan(2, 40 + i % 4, "short", 1_000);
+            scan(3, 50 + i % 4, "short", 1_000);
+        }
+
+        while (nowNanos < 3_000_000) {
+            started.remove().run();
+        }
+
+        assertThat(done).filteredOn("long"::equals).hasSizeBetween(90, 110);
     }
 
     @Test

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 final class RouterProcess {
     static final String ACCOUNT = "000000000000";
     private static final String REGION = "local";
-    private static final Caller CALLER = new Caller(ACCOUNT, REGION);
+
     private static final long TICK_NANOS = 5_000_000;
 
     /**
@@ -102,7 +102,7 @@ final class RouterProcess {
                     router.start(
                             new Reply(call),
                             request,
-                            CALLER,
+                            new Caller(call.accountId(), REGION),
                             process.clockNanos(),
                             process.node().wallClockMillis());
                     router.flush();

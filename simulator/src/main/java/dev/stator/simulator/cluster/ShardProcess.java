@@ -73,6 +73,7 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
     private final InFlightWatch inFlight;
     private final List<ShardWatch> watches;
     private final ShardFocus focus;
+    private @Nullable ShardProcessor processor;
     private boolean tickPlanned;
     private long tickAtNanos;
     private long tickPlans;
@@ -191,6 +192,7 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
                         tickPlanned = false;
                         focus.touchLeases();
                         event(shard::onTick);
+                        Optional.ofNullable(processor).ifPresent(ShardProcessor::onTick);
                     }
                 });
     }
@@ -255,7 +257,20 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
     void deliver(Envelope envelope) {
         inFlight.arriving(envelope);
         process.node().forgotten().arriving(envelope);
-        plant.arriving(envelope).ifPresent(this::take);
+        plant.arriving(envelope).ifPresent(this::queue);
+    }
+
+    private void queue(Envelope envelope) {
+        CostModel model = process.node().cluster().costModelOf(process.node());
+        if (model != null
+                && envelope.message() instanceof Message.PartitionCall call
+                && call.hasDeadline()) {
+            processor =
+                    processor != null ? processor : new ShardProcessor(process, model, this::take);
+            processor.arriving(envelope, call);
+        } else {
+            take(envelope);
+        }
     }
 
     private void take(Envelope envelope) {
@@ -329,6 +344,9 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
         watches.forEach(watch -> watch.leaving(sent));
         process.node().cluster().network().send(sent);
         inFlight.leaving(envelope);
+        if (processor != null) {
+            processor.leaving(envelope);
+        }
     }
 
     @Override

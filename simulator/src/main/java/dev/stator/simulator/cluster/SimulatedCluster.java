@@ -99,6 +99,7 @@ public final class SimulatedCluster {
     private final Setup setup;
     private Optional<SimulatedScrub> scrub = Optional.empty();
     private Optional<SimulatedArchive> archive = Optional.empty();
+    private @Nullable CostModel costModel;
     private final SplittableRandom random;
     private final SimulatedNetwork network;
     private final ClusterObserver observer;
@@ -191,6 +192,15 @@ public final class SimulatedCluster {
 
     Optional<SimulatedArchive> archive() {
         return archive;
+    }
+
+    /** From now on the calls of clients take time. It may be called once. */
+    public void addCostModel(CostModel added) {
+        costModel = added;
+    }
+
+    @Nullable CostModel costModelOf(SimulatedNode node) {
+        return costModel != null && costModel.covers(node.id()) ? costModel : null;
     }
 
     public Setup setup() {

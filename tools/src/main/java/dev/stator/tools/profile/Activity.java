@@ -33,7 +33,11 @@ public enum Activity {
             "dev.stator.model.validation.",
             "dev.stator.model.expression.",
             "dev.stator.model.capacity."),
-    ROUTING("routing and metadata", "dev.stator.core.routing.", "dev.stator.core.metadata."),
+    ROUTING(
+            "routing and metadata",
+            "dev.stator.core.routing.",
+            "dev.stator.core.admission.",
+            "dev.stator.core.metadata."),
     CONSENSUS("consensus", "dev.stator.replication.", "dev.stator.core.node."),
     LOG("log", "dev.stator.storage.wal.", "dev.stator.storage.disk.", "sun.nio.ch.FileDispatcher"),
     STORE("store", "org.rocksdb.", "dev.stator.storage.store.", "dev.stator.core.store."),

@@ -1,10 +1,19 @@
 package dev.stator.core.node.context;
 
+import dev.stator.core.admission.CallCost;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.Waiter;
 import java.util.concurrent.TimeUnit;
 
-/** Measures how many calls a second a shard takes, so that its own work can give way to them. */
+/**
+ * Measures how many calls a second a shard takes, so that background work can yield to them. The
+ * calls of jobs do not count.
+ */
 public final class CallRate {
     static final int BUSY_CALLS_PER_SECOND = 2_000;
+
+    /** A call that costs less counts as one. */
+    private static final long SMALL_CALL_NANOS = 50_000;
 
     private static final long PERIOD_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -16,8 +25,13 @@ public final class CallRate {
         sinceNanos = nowNanos;
     }
 
-    public void count() {
-        calls++;
+    public void count(Waiter waiter) {
+        calls += waiter.isJob() ? 0 : 1;
+    }
+
+    /** Counts a large item or a long page as the small calls that would cost as much. */
+    public void countWork(long account, PartitionResponse answer) {
+        calls += account == Waiter.JOBS ? 0 : CallCost.of(answer) / SMALL_CALL_NANOS;
     }
 
     /**

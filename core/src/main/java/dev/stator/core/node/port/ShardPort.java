@@ -8,6 +8,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -82,7 +83,12 @@ public interface ShardPort {
      *
      * @param forward whether it runs from the range's start to its end, or backwards
      */
-    record StoreScan(StoreRange range, boolean forward, Collector collector) {}
+    record StoreScan(StoreRange range, boolean forward, Collector collector, long account) {
+        /** A scan for the system. */
+        public StoreScan(StoreRange range, boolean forward, Collector collector) {
+            this(range, forward, collector, Waiter.NONE.account());
+        }
+    }
 
     /**
      * Opens a consistent view of the store, which may lack batches that are still on their way to

@@ -3,6 +3,7 @@ package dev.stator.core.node.replica;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Message.PartitionCall;
+import dev.stator.core.wire.Waiter;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,14 +11,19 @@ import java.util.concurrent.TimeUnit;
  *
  * @param deadlineNanos a time on the shard's clock, valid only if the call has a deadline
  */
-record RemoteCaller(Address address, long callId, boolean hasDeadline, long deadlineNanos)
+record RemoteCaller(Address address, long callId, Waiter waiter, long deadlineNanos)
         implements PartitionHost.Caller {
     static RemoteCaller of(Address from, PartitionCall call, long nowNanos) {
         long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
-        return new RemoteCaller(from, call.callId(), call.hasDeadline(), deadlineNanos);
+        return new RemoteCaller(from, call.callId(), call.waiter(), deadlineNanos);
+    }
+
+    @Override
+    public long account() {
+        return waiter.account();
     }
 
     boolean hasGivenUp(long nowNanos) {
-        return hasDeadline && nowNanos - deadlineNanos >= 0;
+        return waiter.hasDeadline() && nowNanos - deadlineNanos >= 0;
     }
 }

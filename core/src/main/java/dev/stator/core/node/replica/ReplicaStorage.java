@@ -175,6 +175,7 @@ public final class ReplicaStorage implements PartitionHost {
 
     public void onCall(Address from, Message.PartitionCall call) {
         host.onCall();
+        shard.calls().count(call.waiter());
         boolean waits =
                 call.request() instanceof PartitionRequest.Range
                         && shard.port()
@@ -442,7 +443,8 @@ public final class ReplicaStorage implements PartitionHost {
                         new ShardPort.StoreScan(
                                 new StoreRange(from, Objects.requireNonNull(to)),
                                 forward,
-                                collector),
+                                collector,
+                                end.account()),
                         () -> {
                             shard.wake(replica); // A new leader may know its indexes only now.
                             end.done();
@@ -506,9 +508,7 @@ public final class ReplicaStorage implements PartitionHost {
             own.answered(response);
             return;
         }
-        if (!(caller
-                instanceof
-                RemoteCaller(Address address, long callId, boolean hasDeadline, var _))) {
+        if (!(caller instanceof RemoteCaller(Address address, long callId, var waiter, var _))) {
             throw new IllegalArgumentException("not a caller of this replica");
         }
         if (response instanceof PartitionResponse.Written
@@ -516,9 +516,10 @@ public final class ReplicaStorage implements PartitionHost {
             replica.indexes().tellProgress();
         }
         PartitionResponse told =
-                !hasDeadline && response instanceof PartitionResponse.Written written
+                !waiter.hasDeadline() && response instanceof PartitionResponse.Written written
                         ? written.withIndexes(List.of())
                         : response;
+        shard.calls().countWork(caller.account(), response);
         shard.send(address, new Message.PartitionAnswer(callId, told));
     }
 

@@ -2,6 +2,7 @@ package dev.stator.core.node.context;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.wire.Waiter;
 import org.junit.jupiter.api.Test;
 
 class CallRateTest {
@@ -11,7 +12,8 @@ class CallRateTest {
 
     private void calls(int count) {
         for (int i = 0; i < count; i++) {
-            rate.count();
+            rate.count(new Waiter(1, 5_000));
+            rate.count(new Waiter(Waiter.JOBS, 5_000));
         }
     }
 

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * When another archivist publishes first, it forgets its draft and reads the latest manifest again.
  */
 public final class Archivist {
+    /** So many unfolded log objects of one node show that the folds do not keep up. */
+    private static final int BEHIND_OBJECTS = 4;
+
     private final ObjectStore store;
     private final BlockSeal seal;
     private final String cluster;
@@ -80,6 +83,11 @@ public final class Archivist {
             open = null;
         }
         return hasMore;
+    }
+
+    /** Returns whether log objects pile up, so that the archivist must not yield to clients. */
+    public boolean isBehind() {
+        return open != null && open.unfoldedMax() >= BEHIND_OBJECTS;
     }
 
     /** Returns what the archivist knows after its last step. */

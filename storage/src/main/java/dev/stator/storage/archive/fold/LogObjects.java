@@ -86,6 +86,19 @@ final class LogObjects {
         return nodes.stream().allMatch(node -> firstUnfolded(node.node(), node.runs()) == null);
     }
 
+    /** Returns how many vouched objects are not folded, of the node that has the most of them. */
+    long unfoldedMax() {
+        long most = 0;
+        for (var node : vouched.entrySet()) {
+            long unfolded = 0;
+            for (Uploaded run : node.getValue()) {
+                unfolded += Math.max(0, run.sequence() - sequenceOf(node.getKey(), run.run()));
+            }
+            most = Math.max(most, unfolded);
+        }
+        return most;
+    }
+
     /** Returns the highest vouched sequence of the object's run. */
     long vouchedOf(LogObjectName name) {
         return highest(vouched, name);

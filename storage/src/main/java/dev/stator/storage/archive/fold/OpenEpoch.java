@@ -79,6 +79,11 @@ final class OpenEpoch {
         return isOvertaken;
     }
 
+    /** See {@link LogObjects#unfoldedMax}. */
+    long unfoldedMax() {
+        return logs.unfoldedMax();
+    }
+
     /** Returns whether there may be more to do at once. */
     boolean step(ArchiveAssignment assignment, long nowMicros) {
         if (!assignment.claim().isConfirmed() || published.isAheadOf(assignment.vouched())) {

@@ -1,0 +1,82 @@
+package dev.stator.server.http;
+
+import dev.stator.core.wire.Waiter;
+import dev.stator.server.auth.SigV4Verifier;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The account that sends the present request of a connection, as far as its head tells. Owned by
+ * the connection's event loop.
+ *
+ * <p>A body takes memory before its signature can be verified. So the account is first the one that
+ * the access key claims. Until a signature of that key was verified on this connection, memory is
+ * held apart from the account's own: a wrong secret does not use up the share of the right one.
+ */
+final class Sender {
+    /** Stands for all requests that name no known access key in their headers. */
+    static final long UNKNOWN = Long.MAX_VALUE;
+
+    private static final String CREDENTIAL = "Credential=";
+
+    private final SigV4Verifier verifier;
+    private final BufferBudget budget;
+    private final LongConsumer onVerified;
+
+    /** The last header Authorization up to the end of its access key, or null. */
+    private @Nullable String claim;
+
+    private long account = UNKNOWN;
+    private boolean isVerified;
+    private BufferBudget.Part memory;
+
+    /**
+     * @param onVerified is told the account when another access key has been verified
+     */
+    Sender(SigV4Verifier verifier, BufferBudget budget, LongConsumer onVerified) {
+        this.verifier = verifier;
+        this.budget = budget;
+        this.onVerified = onVerified;
+        this.memory = budget.of(~UNKNOWN);
+    }
+
+    /** The head of the next request has arrived. */
+    void begin(HttpRequest request) {
+        String header = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
+        if (claim != null && header.startsWith(claim)) {
+            return;
+        }
+        int start = header.indexOf(CREDENTIAL);
+        int end = start < 0 ? -1 : header.indexOf('/', start);
+        claim = end < 0 ? null : header.substring(0, end + 1);
+        account =
+                end < 0
+                        ? UNKNOWN
+                        : verifier.accountOf(header.substring(start + CREDENTIAL.length(), end))
+                                .map(Waiter::accountOf)
+                                .orElse(UNKNOWN);
+        isVerified = false;
+        memory = budget.of(~account);
+    }
+
+    /** The signature of the present request is right, and is of this account. */
+    void verified(String accountId) {
+        if (!isVerified) {
+            isVerified = true;
+            account = Waiter.accountOf(accountId);
+            memory = budget.of(account);
+            onVerified.accept(account);
+        }
+    }
+
+    long account() {
+        return account;
+    }
+
+    /** Returns the part of the budget from which the present request takes. */
+    BufferBudget.Part memory() {
+        return memory;
+    }
+}
