@@ -1,5 +1,6 @@
 package dev.stator.core.metadata;
 
+import dev.stator.core.admission.Gac;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
@@ -27,6 +28,7 @@ import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.MetadataMessage.TablesTaken;
 import dev.stator.core.wire.MetadataMessage.UsageTold;
+import dev.stator.core.wire.TokenMessage.AskTokens;
 import dev.stator.model.Bytes;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -83,6 +85,9 @@ public final class MemDs {
     private final RoutingTable tables = new RoutingTable();
     private final RouteRepair repair;
 
+    /** Shares the address and the thread of MemDS, and nothing else. */
+    private final Gac gac;
+
     /** When the latest pushes of this term were answered, by their call identifiers. */
     private final NavigableMap<Long, Long> answeredAtNanos = new TreeMap<>();
 
@@ -110,15 +115,18 @@ public final class MemDs {
         this.send = send;
         this.tablesChanged = tablesChanged;
         this.repair = new RouteRepair(self, send, tables.partitions());
+        this.gac = new Gac(self, send);
     }
 
     /** The cluster has these nodes from now on. */
     public void become(List<ClusterNode> nodes) {
         repair.become(nodes);
+        gac.become(nodes);
     }
 
     /** Time passed. To be called every second, or more often. */
     public void tick(long nowNanos) {
+        gac.tick(nowNanos);
         if (ready && hasPieces) {
             repair.tick(nowNanos);
         }
@@ -128,6 +136,8 @@ public final class MemDs {
     public void receive(Envelope envelope, long nowNanos) {
         if (envelope.message() instanceof MetadataMessage message) {
             receive(envelope.from(), message, nowNanos);
+        } else if (envelope.message() instanceof AskTokens ask) {
+            gac.receive(envelope.from(), ask, nowNanos);
         } else {
             throw new IllegalArgumentException("not for MemDS: " + envelope);
         }

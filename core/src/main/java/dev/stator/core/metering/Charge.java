@@ -11,6 +11,7 @@ import dev.stator.model.capacity.WriteKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one call to a partition costs. ConsumedCapacity, the buckets of routers and partitions, and
@@ -56,17 +57,18 @@ public record Charge(Access access, double units, List<IndexUnits> indexes) {
                     write.change() instanceof Change.Load
                             ? FREE
                             : ofTable(0, sizeOf(write.change()), WriteKind.STANDARD);
-            case PartitionRequest.Prepare prepare ->
-                    ofTable(
-                            0,
-                            prepare.change().map(Charge::sizeOf).orElse(0),
-                            WriteKind.TRANSACTIONAL);
+            case PartitionRequest.Prepare prepare -> leastOfPrepare(prepare.change());
             case PartitionRequest.Finish _,
                     PartitionRequest.Expire _,
                     PartitionRequest.ReadChanges _,
                     PartitionRequest.FindKeptChanges _ ->
                     FREE;
         };
+    }
+
+    /** Returns the least that one action of a write transaction costs. */
+    public static Charge leastOfPrepare(Optional<Change> change) {
+        return ofTable(0, change.map(Charge::sizeOf).orElse(0), WriteKind.TRANSACTIONAL);
     }
 
     private static int sizeOf(Change change) {

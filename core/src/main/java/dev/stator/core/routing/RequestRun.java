@@ -61,6 +61,7 @@ final class RequestRun implements OperationContext {
     private final RouterCore core;
     private final Arrival arrival;
     private final boolean again;
+    private final RequestTolls tolls;
 
     /** In the order in which they were asked; few, of which the eldest end first. */
     private final List<Question> open = new ArrayList<>(2);
@@ -84,6 +85,12 @@ final class RequestRun implements OperationContext {
         this.core = core;
         this.arrival = arrival;
         this.again = again;
+        this.tolls =
+                new RequestTolls(
+                        core,
+                        arrival.request(),
+                        arrival.caller().region(),
+                        arrival.times().wallMillis());
     }
 
     Arrival arrival() {
@@ -157,10 +164,23 @@ final class RequestRun implements OperationContext {
             PartitionRequest<R> request,
             Consumer<Outcome<R>> then) {
         Answer<Outcome<R>> answer = new Answer<>(then);
-        RoutedCall.Receiver<R> receiver = new ItemReceiver<>(table, key, request, answer);
+        RequestTolls.Call toll = tolls.new Call(table, table.id(), key, request);
+        RoutedCall.Receiver<R> receiver = new ItemReceiver<>(table, key, request, toll, answer);
         RoutedCall<R> call =
                 new RoutedCall<>(core, table.id(), new Spot.At(key), request, receiver);
         if (ask(call, answer)) {
+            admit(call, toll, receiver);
+        }
+    }
+
+    /** Starts the call once it has its tokens. */
+    private void admit(
+            RoutedCall<?> call, RequestTolls.Call toll, RoutedCall.Receiver<?> receiver) {
+        if (toll.isLimited()) {
+            toll.admit(
+                    () -> call.startForClient(arrival.client()),
+                    error -> receiver.failed(error, true));
+        } else {
             call.startForClient(arrival.client());
         }
     }
@@ -180,10 +200,11 @@ final class RequestRun implements OperationContext {
                 request.forward()
                         ? new Spot.At(request.range().from())
                         : new Spot.Below(Optional.ofNullable(request.range().to()));
-        RangeReceiver receiver = new RangeReceiver(table, request, answer);
+        RequestTolls.Call toll = tolls.new Call(table, read, request.range().from(), request);
+        RangeReceiver receiver = new RangeReceiver(table, request, toll, answer);
         RoutedCall<ToRange> call = new RoutedCall<>(core, read, spot, request, receiver);
         if (ask(call, answer)) {
-            call.startForClient(arrival.client());
+            admit(call, toll, receiver);
         }
     }
 
@@ -229,7 +250,12 @@ final class RequestRun implements OperationContext {
                         new WriteOutcome.Failed(Failures.TRANSACTION_OUTCOME_UNKNOWN, false));
         if (ask(wait, answer)) {
             mayHaveWritten = true;
-            router.transactions().write(transaction, new TransactionClient(), wait);
+            TransactionToll toll = TransactionToll.of(core, tolls, transaction);
+            Client client = new TransactionClient(toll);
+            Consumer<WriteOutcome> done = outcome -> wait.accept(toll.ended(outcome));
+            toll.admit(
+                    () -> router.transactions().write(transaction, client, done),
+                    errors -> wait.accept(TransactionToll.canceled(errors)));
         }
     }
 
@@ -239,7 +265,12 @@ final class RequestRun implements OperationContext {
         TransactionWait<ReadOutcome> wait =
                 new TransactionWait<>(answer, new ReadOutcome.Failed(Failures.NO_ANSWER_IN_TIME));
         if (ask(wait, answer)) {
-            router.transactions().read(transaction, new TransactionClient(), wait);
+            TransactionToll toll = TransactionToll.of(core, tolls, transaction);
+            Client client = new TransactionClient(toll);
+            Consumer<ReadOutcome> done = outcome -> wait.accept(toll.ended(outcome));
+            toll.admit(
+                    () -> router.transactions().read(transaction, client, done),
+                    errors -> wait.accept(new ReadOutcome.Throttled(errors)));
         }
     }
 
@@ -406,6 +437,12 @@ final class RequestRun implements OperationContext {
 
     /** This request as the client of a transaction. */
     private final class TransactionClient implements Client {
+        private final TransactionToll toll;
+
+        TransactionClient(TransactionToll toll) {
+            this.toll = toll;
+        }
+
         @Override
         public boolean waits() {
             return !ended && isInTime();
@@ -427,7 +464,7 @@ final class RequestRun implements OperationContext {
                             key,
                             request,
                             arrival.client(),
-                            reply -> then.accept(noted(reply)));
+                            reply -> then.accept(noted(toll.noted(table, key, reply))));
         }
 
         private Reply noted(Reply reply) {
@@ -473,13 +510,16 @@ final class RequestRun implements OperationContext {
         private final TableDescriptor table;
         private final PlacementKey key;
         private final boolean write;
+        private final RequestTolls.Call toll;
         private final Answer<Outcome<R>> answer;
 
         ItemReceiver(
                 TableDescriptor table,
                 PlacementKey key,
                 PartitionRequest<R> request,
+                RequestTolls.Call toll,
                 Answer<Outcome<R>> answer) {
+            this.toll = toll;
             this.table = table;
             this.key = key;
             this.write = request instanceof PartitionRequest.Write;
@@ -488,6 +528,11 @@ final class RequestRun implements OperationContext {
 
         @Override
         public void served(R response, PartitionRoute route) {
+            ApiError throttled = toll.served(response);
+            if (throttled != null) {
+                failed(throttled, true);
+                return;
+            }
             if (response instanceof PartitionResponse.Got got
                     && !arrival.requester().reserve(got.sizeBytes())) {
                 failed(Overload.MEMORY.error(), true);
@@ -503,6 +548,7 @@ final class RequestRun implements OperationContext {
 
         @Override
         public void failed(ApiError error, boolean nothingDone) {
+            toll.failed(error, nothingDone);
             mayHaveWritten |= !nothingDone;
             noteFailure(error, nothingDone);
             answer.accept(new Outcome.Failed<>(error, nothingDone));
@@ -510,6 +556,7 @@ final class RequestRun implements OperationContext {
 
         @Override
         public void gone() {
+            toll.failed(Failures.NO_SUCH_TABLE, true);
             RequestRun.this.gone(table, () -> failed(Failures.NO_SUCH_TABLE, true));
         }
     }
@@ -517,12 +564,15 @@ final class RequestRun implements OperationContext {
     private final class RangeReceiver implements RoutedCall.Receiver<ToRange> {
         private final TableDescriptor table;
         private final PartitionRequest.Range request;
+        private final RequestTolls.Call toll;
         private final Answer<RangeOutcome> answer;
 
         RangeReceiver(
                 TableDescriptor table,
                 PartitionRequest.Range request,
+                RequestTolls.Call toll,
                 Answer<RangeOutcome> answer) {
+            this.toll = toll;
             this.table = table;
             this.request = request;
             this.answer = answer;
@@ -530,6 +580,11 @@ final class RequestRun implements OperationContext {
 
         @Override
         public void served(ToRange response, PartitionRoute route) {
+            ApiError throttled = toll.served(response);
+            if (throttled != null) {
+                failed(throttled, true);
+                return;
+            }
             wasServed = true;
             answer.accept(
                     switch (response) {
@@ -558,12 +613,14 @@ final class RequestRun implements OperationContext {
 
         @Override
         public void failed(ApiError error, boolean nothingDone) {
+            toll.failed(error, nothingDone);
             noteFailure(error, nothingDone);
             answer.accept(new RangeOutcome.Failed(error));
         }
 
         @Override
         public void gone() {
+            toll.failed(Failures.NO_SUCH_TABLE, true);
             RequestRun.this.gone(table, () -> failed(Failures.NO_SUCH_TABLE, true));
         }
     }

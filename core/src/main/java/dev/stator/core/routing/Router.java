@@ -21,6 +21,8 @@ import dev.stator.core.wire.MetadataMessage.FindTable;
 import dev.stator.core.wire.MetadataMessage.GroupFound;
 import dev.stator.core.wire.MetadataMessage.PartitionFound;
 import dev.stator.core.wire.MetadataMessage.TableFound;
+import dev.stator.core.wire.TokenMessage.AskTokens;
+import dev.stator.core.wire.TokenMessage.GrantTokens;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
@@ -228,6 +230,7 @@ public final class Router {
             case TableFound answer -> core.directory().receive(from, answer);
             case GroupFound answer -> core.directory().receive(from, answer);
             case PartitionFound answer -> core.directory().receive(from, answer);
+            case GrantTokens answer -> core.allowances().receive(from, answer);
             case Message other -> throw new IllegalArgumentException("not for a router: " + other);
         }
         core.agenda().finish();
@@ -242,6 +245,7 @@ public final class Router {
             case FindTable ask -> core.lost(ask.callId());
             case FindGroup ask -> core.lost(ask.callId());
             case FindPartition ask -> core.lost(ask.callId());
+            case AskTokens ask -> core.allowances().lost(ask.callId());
             case Message other -> throw new IllegalArgumentException("not of a router: " + other);
         }
         core.agenda().finish();

@@ -1,5 +1,7 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.admission.Allowance;
+import dev.stator.core.admission.Allowances;
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.metering.Meter;
@@ -29,6 +31,7 @@ final class RouterCore {
     private final Backoff backoff;
     private final Admission admission;
     private final Meter meter = new Meter();
+    private final Allowances allowances;
     private final Directory directory;
     private final NodeHealth storageHealth;
     private final Attempts asks;
@@ -49,6 +52,12 @@ final class RouterCore {
         reads = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
         writes = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()));
         directory = new Directory(place, agenda, this::send, asks, new NodeHealth(suspicionNanos));
+        allowances = new Allowances(place.address(), agenda, this::send, this::burstTold, seed);
+        allowances.become(place.nodes());
+    }
+
+    private void burstTold(Allowance.Subject of, double units) {
+        meter.burstLeft(of.table(), of.bucket().owner(), of.bucket().access(), units);
     }
 
     /** The cluster has other nodes from now on. */
@@ -57,6 +66,7 @@ final class RouterCore {
         storageNodes = NodeList.with(NodeRole.STORAGE, present.nodes());
         storageNodeIds = idsOf(storageNodes);
         directory.become(present);
+        allowances.become(present.nodes());
     }
 
     private static Set<NodeId> idsOf(List<ClusterNode> nodes) {
@@ -100,6 +110,10 @@ final class RouterCore {
 
     Meter meter() {
         return meter;
+    }
+
+    Allowances allowances() {
+        return allowances;
     }
 
     Directory directory() {
@@ -176,6 +190,7 @@ final class RouterCore {
         asks.disconnected(node);
         reads.disconnected(node);
         writes.disconnected(node);
+        allowances.disconnected(node);
     }
 
     Optional<NodeId> adminLeader() {

@@ -21,6 +21,13 @@ public sealed interface ReadOutcome {
         }
     }
 
+    /** Some tables lack capacity. One for each read: its error, if it was throttled. */
+    record Throttled(List<Optional<ApiError>> errors) implements ReadOutcome {
+        public Throttled {
+            errors = List.copyOf(errors);
+        }
+    }
+
     record Failed(ApiError error) implements ReadOutcome {}
 
     /**

@@ -27,6 +27,7 @@ public sealed interface Message
                 MembershipMessage,
                 SplitMessage,
                 ThrottlingMessage,
+                TokenMessage,
                 MetadataMessage,
                 AdminMessage {
 

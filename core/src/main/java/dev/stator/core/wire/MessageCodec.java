@@ -53,6 +53,7 @@ public final class MessageCodec {
     private static final int SCRUB = 41;
     private static final int ARCHIVE = 42;
     private static final int THROTTLING = 50;
+    private static final int TOKENS = 51;
 
     private static final EnumCode<Address.Role> ROLES =
             EnumCode.of(
@@ -148,6 +149,7 @@ public final class MessageCodec {
             case IndexMessage index -> IndexCodec.write(start(writer, INDEX), index);
             case ThrottlingMessage throttling ->
                     ThrottlingCodec.write(start(writer, THROTTLING), throttling);
+            case TokenMessage tokens -> TokenCodec.write(start(writer, TOKENS), tokens);
             case MembershipMessage membership ->
                     MembershipCodec.write(start(writer, MEMBERSHIP), membership);
             case SplitMessage split -> SplitCodec.write(start(writer, SPLIT), split);
@@ -236,6 +238,7 @@ public final class MessageCodec {
             case SCRUB -> new Message.Scrub(ScrubCodec.read(reader));
             case ARCHIVE -> ArchiveCodec.read(reader);
             case THROTTLING -> ThrottlingCodec.read(reader);
+            case TOKENS -> TokenCodec.read(reader);
             case SPLIT -> SplitCodec.read(reader);
             case MEMBERSHIP -> MembershipCodec.read(reader);
             default -> throw Fields.unknown("kind of message", kind);

@@ -68,6 +68,7 @@ final class MessageLevels {
             case Message.OrderSpool _, Message.SpoolReported _ -> FeatureLevel.ARCHIVE;
             case ThrottlingMessage.PushThrottling _, ThrottlingMessage.PeaksSeen _ ->
                     FeatureLevel.THROTTLING;
+            case TokenMessage.AskTokens _, TokenMessage.GrantTokens _ -> FeatureLevel.THROTTLING;
             case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };

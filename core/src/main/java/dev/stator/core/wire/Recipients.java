@@ -45,12 +45,14 @@ public final class Recipients {
                     MetadataMessage.CompareRoutes _,
                     MetadataMessage.RoutesCompared _,
                     MetadataMessage.FindGroup _,
+                    TokenMessage.AskTokens _,
                     MetadataMessage.FindTable _,
                     MetadataMessage.FindPartition _ ->
                     role == Address.Role.MEMDS;
             case MetadataMessage.TableFound _,
                     MetadataMessage.PartitionFound _,
                     MetadataMessage.GroupFound _,
+                    TokenMessage.GrantTokens _,
                     AdminMessage.AdminAnswer _ ->
                     role == Address.Role.ROUTER;
             case Message.ReplicaHosted _,

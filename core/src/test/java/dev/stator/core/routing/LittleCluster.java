@@ -1,6 +1,7 @@
 package dev.stator.core.routing;
 
 import dev.stator.core.admission.Throttling;
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.metadata.MemDs;
 import dev.stator.core.metadata.SampleTables;
 import dev.stator.core.operations.api.ApiRequest;
@@ -28,8 +29,10 @@ import dev.stator.core.wire.MetadataMessage.TableEntry;
 import dev.stator.core.wire.MetadataMessage.TablePiece;
 import dev.stator.core.wire.MetadataMessage.TableSlice;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.TokenMessage;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -216,7 +219,7 @@ final class LittleCluster {
 
     private void arrive(NodeId node, Envelope envelope) {
         switch (envelope.message()) {
-            case MetadataMessage _ -> {
+            case MetadataMessage _, TokenMessage _ -> {
                 if (!silentMemDs.contains(node)) {
                     memDsOf(node).receive(envelope, nowNanos());
                 }
@@ -351,6 +354,11 @@ final class LittleCluster {
         scripts.put(request, operation);
         router.start(client, request, caller, nowNanos(), WALL_MILLIS);
         return client;
+    }
+
+    void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
+        router.load(table, rows, then, nowNanos(), WALL_MILLIS);
+        settle();
     }
 
     /** How many messages to MemDS nodes the router has sent. */

@@ -1,6 +1,7 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.core.wire.Message;
+import dev.stator.core.wire.TokenMessage;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ public record MessageKind(Class<?> type) {
     /** What the members of a replication group say to each other. */
     public static final List<MessageKind> REPLICATION = of(GroupMessage.class);
 
-    /** All, in the order in which they are declared. */
+    /** All but those of throttled clusters alone, in the order in which they are declared. */
     public static final List<MessageKind> ALL = all();
 
     private static List<MessageKind> all() {
@@ -20,6 +21,7 @@ public record MessageKind(Class<?> type) {
         for (MessageKind kind : of(Message.class)) {
             if (kind.type() != Message.Replication.class
                     && kind.type() != Message.Bundle.class // A transport's own affair.
+                    && !TokenMessage.class.isAssignableFrom(kind.type())
                     && kind.type() != Message.BetweenNodes.class) {
                 all.add(kind);
             }

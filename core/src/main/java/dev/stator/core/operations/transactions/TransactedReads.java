@@ -84,8 +84,17 @@ public final class TransactedReads {
                                                             ? Cancellation.CONFLICT
                                                             : CancellationReason.NONE)
                                             .toList()));
+            case ReadOutcome.Throttled(List<Optional<ApiError>> errors) ->
+                    context.fail(
+                            Cancellation.of(errors.stream().map(TransactedReads::reason).toList()));
             case ReadOutcome.Failed(ApiError error) -> context.fail(error);
         }
+    }
+
+    private static CancellationReason reason(Optional<ApiError> throttled) {
+        return throttled
+                .map(error -> CancellationReason.of(Cancellation.codeOf(error), error.message()))
+                .orElse(CancellationReason.NONE);
     }
 
     private void answer(List<ReadOutcome.Got> got) {

@@ -1,0 +1,144 @@
+package dev.stator.core.routing;
+
+import dev.stator.core.admission.ThrottlingErrors;
+import dev.stator.core.metering.Charge;
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.BatchExecuteStatementRequest;
+import dev.stator.core.operations.api.BatchGetItemRequest;
+import dev.stator.core.operations.api.BatchWriteItemRequest;
+import dev.stator.core.operations.context.TableReference;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.model.error.ThrottlingReason.Limit;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits and meters the calls of one request.
+ *
+ * <p>Each item of a batch is admitted by itself. Any other request is admitted with its first call,
+ * and its later calls overdraw. Else a Scan whose first partition empties the bucket would pay for
+ * that partition and then fail, each time it is tried.
+ */
+final class RequestTolls {
+    private final RouterCore core;
+    private final String region;
+    private final long wallMillis;
+    private final boolean isBatch;
+    private boolean isAdmitted;
+
+    RequestTolls(RouterCore core, ApiRequest request, String region, long wallMillis) {
+        this.core = core;
+        this.region = region;
+        this.wallMillis = wallMillis;
+        this.isBatch =
+                request instanceof BatchGetItemRequest
+                        || request instanceof BatchWriteItemRequest
+                        || request instanceof BatchExecuteStatementRequest;
+    }
+
+    Toll newToll() {
+        return new Toll(core, wallMillis);
+    }
+
+    /**
+     * Counts a call as throttled, and returns the error for its client.
+     *
+     * @param limited the table, or the global index whose limit was met
+     */
+    ApiError throttled(
+            TableDescriptor table, TableId limited, PlacementKey key, Charge least, Limit limit) {
+        core.meter().throttled(table, limited, key, least, limit);
+        String arn = TableReference.arn(region, table.accountId(), table.name());
+        Access access = least.access();
+        return ThrottlingErrors.of(table, arn, limited, access, limit);
+    }
+
+    /** One call to a partition, from its admission to its answer. */
+    final class Call {
+        private final TableDescriptor table;
+        private final TableId owner;
+        private final PlacementKey key;
+        private final PartitionRequest<?> request;
+
+        /** Null where the table is not throttled. */
+        private @Nullable Toll toll;
+
+        /**
+         * @param owner the table, or the global index that is read
+         * @param key of the item, or where the range begins
+         */
+        Call(TableDescriptor table, TableId owner, PlacementKey key, PartitionRequest<?> request) {
+            this.table = table;
+            this.owner = owner;
+            this.key = key;
+            this.request = request;
+        }
+
+        /** Returns whether the call must be {@linkplain #admit admitted} before it is sent. */
+        boolean isLimited() {
+            return core.throttling().modeOf(table) != ThrottlingMode.OFF;
+        }
+
+        /** Calls one of the two, unless the call fails while it waits for tokens. */
+        void admit(Runnable admitted, Consumer<ApiError> refused) {
+            Charge least = Charge.least(request);
+            Toll tokens = newToll();
+            toll = tokens;
+            tokens.add(table, owner, least, request instanceof PartitionRequest.Write);
+            if (isAdmitted) {
+                tokens.overdraw();
+                admitted.run();
+                return;
+            }
+            tokens.admit(
+                    () -> {
+                        isAdmitted = !isBatch;
+                        admitted.run();
+                    },
+                    part -> {
+                        ApiError error =
+                                throttled(table, part.owner(), key, least, part.limit().cause());
+                        if (part.isEnforced()) {
+                            refused.accept(error);
+                        }
+                    });
+        }
+
+        /** Takes the answer. Returns the client's error if the partition has throttled the call. */
+        @Nullable ApiError served(PartitionResponse response) {
+            if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
+                return throttled(table, owner, key, Charge.least(request), Limit.KEY_RANGE);
+            }
+            Charge charge = Charge.of(request, response);
+            core.meter().consumed(table, owner, key, charge);
+            if (toll != null && charge.isFree()) {
+                toll.refund();
+            } else if (toll != null) {
+                toll.charge(table, owner, charge);
+                toll.settle();
+            }
+            return null;
+        }
+
+        void failed(ApiError error, boolean nothingDone) {
+            if (toll == null) {
+                return;
+            }
+            if (error.equals(Overload.NODE.error())) {
+                toll.crowded();
+            }
+            if (nothingDone) {
+                toll.refund();
+            } else {
+                toll.forfeit();
+            }
+        }
+    }
+}

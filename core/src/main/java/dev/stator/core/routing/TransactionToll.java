@@ -1,0 +1,177 @@
+package dev.stator.core.routing;
+
+import dev.stator.core.metering.Charge;
+import dev.stator.core.transactions.ReadOutcome;
+import dev.stator.core.transactions.ReadTransaction;
+import dev.stator.core.transactions.TransactionPort.Reply;
+import dev.stator.core.transactions.WriteOutcome;
+import dev.stator.core.transactions.WriteOutcome.Answer;
+import dev.stator.core.transactions.WriteTransaction;
+import dev.stator.core.wire.PartitionResponse;
+import dev.stator.model.capacity.ReadKind;
+import dev.stator.model.capacity.WriteKind;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ThrottlingReason.Limit;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits and meters one transaction. It is admitted as a whole, before the ledger is written. Each
+ * action then pays for its last answer, so the client does not pay for the coordinator's retries.
+ */
+final class TransactionToll {
+    private record Spot(TableId table, PlacementKey key) {}
+
+    private static final class Action {
+        private final TableDescriptor table;
+        private final PlacementKey key;
+        private final Charge least;
+        private Charge charge = Charge.FREE;
+        private @Nullable ApiError throttled;
+
+        Action(TableDescriptor table, PlacementKey key, Charge least) {
+            this.table = table;
+            this.key = key;
+            this.least = least;
+        }
+    }
+
+    private final RouterCore core;
+    private final RequestTolls tolls;
+    private final Toll toll;
+
+    /** In the order of the request. */
+    private final Map<Spot, Action> actions = new LinkedHashMap<>();
+
+    private TransactionToll(RouterCore core, RequestTolls tolls) {
+        this.core = core;
+        this.tolls = tolls;
+        this.toll = tolls.newToll();
+    }
+
+    static TransactionToll of(RouterCore core, RequestTolls tolls, WriteTransaction transaction) {
+        TransactionToll toll = new TransactionToll(core, tolls);
+        for (WriteTransaction.Write write : transaction.writes()) {
+            Charge least = Charge.leastOfPrepare(write.change());
+            toll.add(new Action(write.table(), write.key(), least), write.change().isPresent());
+        }
+        return toll;
+    }
+
+    static TransactionToll of(RouterCore core, RequestTolls tolls, ReadTransaction transaction) {
+        TransactionToll toll = new TransactionToll(core, tolls);
+        Charge least = Charge.ofRead(0, ReadKind.TRANSACTIONAL);
+        for (ReadTransaction.Read read : transaction.reads()) {
+            toll.add(new Action(read.table(), read.key(), least), false);
+        }
+        return toll;
+    }
+
+    private void add(Action action, boolean changesItem) {
+        actions.put(new Spot(action.table.id(), action.key), action);
+        toll.add(action.table, action.table.id(), action.least, changesItem);
+    }
+
+    /**
+     * @param refused gets the error of each action whose table lacks tokens, in their order
+     */
+    void admit(Runnable admitted, Consumer<List<Optional<ApiError>>> refused) {
+        toll.admit(
+                admitted,
+                part -> {
+                    for (Action action : actions.values()) {
+                        if (action.table.id().equals(part.table().id())) {
+                            ApiError error = throttled(action, part.owner(), part.limit().cause());
+                            action.throttled = part.isEnforced() ? error : null;
+                        }
+                    }
+                    if (part.isEnforced()) {
+                        refused.accept(errors());
+                    }
+                });
+    }
+
+    private ApiError throttled(Action action, TableId limited, Limit limit) {
+        return tolls.throttled(action.table, limited, action.key, action.least, limit);
+    }
+
+    private List<Optional<ApiError>> errors() {
+        return actions.values().stream()
+                .map(action -> Optional.ofNullable(action.throttled))
+                .toList();
+    }
+
+    /** Returns the outcome of a write that was not admitted. */
+    static WriteOutcome canceled(List<Optional<ApiError>> errors) {
+        return new WriteOutcome.Canceled(
+                errors.stream()
+                        .map(error -> error.<Answer>map(Answer.Refused::new))
+                        .map(refused -> refused.orElseGet(Answer.Fine::new))
+                        .toList());
+    }
+
+    /** Notes the reply for an action. A partition's throttling gets the client's error. */
+    Reply noted(TableId table, PlacementKey key, Reply reply) {
+        Action action = actions.get(new Spot(table, key));
+        if (reply instanceof Reply.Failed failed && failed.error().equals(Overload.NODE.error())) {
+            toll.crowded();
+        }
+        if (action == null || !(reply instanceof Reply.Served(var response))) {
+            return reply;
+        }
+        if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
+            ApiError error = throttled(action, table, Limit.KEY_RANGE);
+            action.throttled = error;
+            return new Reply.Served(new PartitionResponse.Refused(error, 0));
+        }
+        action.charge =
+                response instanceof PartitionResponse.GotVersion got
+                        ? Charge.ofRead(got.sizeBytes(), ReadKind.TRANSACTIONAL)
+                        : Charge.ofWrite(response, WriteKind.TRANSACTIONAL);
+        return reply;
+    }
+
+    /** Settles the toll, and returns the outcome for the operation. */
+    WriteOutcome ended(WriteOutcome outcome) {
+        if (outcome instanceof WriteOutcome.Repeated(var sizes) && sizes.size() == actions.size()) {
+            int item = 0;
+            for (Action action : actions.values()) {
+                WriteOutcome.Sizes of = sizes.get(item++);
+                action.charge = Charge.ofRepeat(of.beforeBytes(), of.afterBytes());
+            }
+        }
+        settle();
+        return outcome;
+    }
+
+    /** Settles the toll, and returns the outcome for the operation. */
+    ReadOutcome ended(ReadOutcome outcome) {
+        settle();
+        boolean isThrottled =
+                actions.values().stream().anyMatch(action -> action.throttled != null);
+        return isThrottled ? new ReadOutcome.Throttled(errors()) : outcome;
+    }
+
+    private void settle() {
+        boolean isFree = true;
+        for (Action action : actions.values()) {
+            if (!action.charge.isFree()) {
+                isFree = false;
+                core.meter().consumed(action.table, action.table.id(), action.key, action.charge);
+                toll.charge(action.table, action.table.id(), action.charge);
+            }
+        }
+        if (isFree) {
+            toll.refund();
+        } else {
+            toll.settle();
+        }
+    }
+}
