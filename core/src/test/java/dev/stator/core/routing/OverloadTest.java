@@ -123,6 +123,33 @@ class OverloadTest {
         assertThat(queue).hasSizeLessThanOrEqualTo(2 * STEPS_PER_SECOND);
     }
 
+    /** Starts a request of another account. */
+    private Client startOfNeighbour() {
+        Caller usual = cluster.caller;
+        cluster.caller = new Caller("000000000002", usual.region());
+        Client client = cluster.start(context -> context.answer(LittleCluster.DONE));
+        cluster.caller = usual;
+        return client;
+    }
+
+    @Test
+    void theLimitOfOneAccountRefusesNothingOfAnother() {
+        run(8, 3, 1);
+        step(20, 0);
+        assertThat(ends.getLast()).isEqualTo(REFUSED);
+
+        assertThat(startOfNeighbour().end()).isEqualTo(DONE);
+    }
+
+    @Test
+    void anAccountAtTheBoundOfRequestsInFlightLeavesRoomForAnother() {
+        cluster.replica = (_, _) -> null;
+        step(RouterLimits.DEFAULT.maxRequests() + 1, 0);
+        assertThat(ends).containsExactly(REFUSED);
+
+        assertThat(startOfNeighbour().end()).isEqualTo(DONE);
+    }
+
     @Test
     void afterAnOverloadABurstIsLetInAgain() {
         run(8, 3, 1);

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Requests for tables of the workloads. */
-final class TableCreation {
+public final class TableCreation {
     private static final TableOptions WITH_STREAM =
             new TableOptions(
                     Optional.of(
@@ -37,7 +37,7 @@ final class TableCreation {
     private TableCreation() {}
 
     /** A table that is made of so many partitions. */
-    static ApiRequest wide(String name, int partitions, boolean streamed) {
+    public static ApiRequest wide(String name, int partitions, boolean streamed) {
         return provisioned(builder(name, true, streamed), partitions);
     }
 

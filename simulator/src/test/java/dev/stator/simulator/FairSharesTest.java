@@ -1,0 +1,208 @@
+package dev.stator.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.ExpressionAttributes;
+import dev.stator.core.operations.api.GetItemRequest;
+import dev.stator.core.operations.api.PutItemRequest;
+import dev.stator.core.operations.api.QueryKeyCondition;
+import dev.stator.core.operations.api.QueryRequest;
+import dev.stator.core.operations.api.RangeRead;
+import dev.stator.core.operations.api.ReadProjection;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
+import dev.stator.core.operations.api.ReturnValue;
+import dev.stator.core.operations.api.WriteCondition;
+import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.history.ItemForm;
+import dev.stator.model.history.ItemImage;
+import dev.stator.model.history.ItemKey;
+import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.CostModel;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.workload.TableCreation;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** Accounts with different work want more of one node than it can do, under a {@link CostModel}. */
+class FairSharesTest {
+    private static final long SEED = Long.getLong("stator.seed", 1);
+    private static final int SECONDS = 6;
+    private static final String TABLE = "own";
+    private static final int PARTITIONS = 3;
+    private static final int KEYS = 24;
+    private static final int QUERIED_ITEMS = 12;
+
+    /** A cluster whose first node is the only one that takes time. */
+    private static final class Tenants extends CalmCluster {
+        final List<Tenant> all = new ArrayList<>();
+        final CostModel model;
+
+        Tenants(long seed) {
+            super(3, 0, seed);
+            cluster.putAtEase();
+            createTable(1);
+            model = new CostModel(Set.of(cluster.nodes().getFirst().id()));
+        }
+
+        Tenant add() {
+            Tenant tenant = new Tenant(this, all.size() + 1);
+            all.add(tenant);
+            tenant.send(TableCreation.wide(TABLE, PARTITIONS, false), () -> {});
+            return tenant;
+        }
+    }
+
+    /** An account with a table of its own. */
+    private static final class Tenant {
+        final Tenants tenants;
+        final long number;
+        final List<ApiError> errors = new ArrayList<>();
+        int sent;
+        long slowestNanos;
+
+        Tenant(Tenants tenants, long number) {
+            this.tenants = tenants;
+            this.number = number;
+        }
+
+        void send(ApiRequest request, Runnable then) {
+            long sentNanos = tenants.simulation.nowNanos();
+            List<SimulatedNode> routers = tenants.cluster.nodes();
+            ClientCall call =
+                    new ClientCall() {
+                        @Override
+                        public String accountId() {
+                            return "%012d".formatted(number);
+                        }
+
+                        @Override
+                        public void answered(ApiResponse response) {
+                            long tookNanos = tenants.simulation.nowNanos() - sentNanos;
+                            slowestNanos = Math.max(slowestNanos, tookNanos);
+                            then.run();
+                        }
+
+                        @Override
+                        public void failed(ApiError error) {
+                            errors.add(error);
+                            tenants.simulation.after(100 * CalmCluster.MILLIS, then);
+                        }
+
+                        @Override
+                        public void lost() {
+                            throw new AssertionError("a router has ended");
+                        }
+                    };
+            assertThat(routers.get(sent++ % routers.size()).request(call, request)).isTrue();
+        }
+
+        private int anyKey() {
+            return sent / 3 % KEYS;
+        }
+
+        /** Each connection sends its next request when the last one has ended. */
+        void loop(int connections, IntFunction<ApiRequest> requests) {
+            for (int i = 0; i < connections; i++) {
+                send(requests.apply(anyKey()), () -> loop(1, requests));
+            }
+        }
+
+        /** Sends at a rate, whatever becomes of the requests. */
+        void every(long nanos, IntFunction<ApiRequest> requests) {
+            send(requests.apply(anyKey()), () -> {});
+            tenants.simulation.after(nanos, () -> every(nanos, requests));
+        }
+
+        long usedNanos() {
+            return tenants.model.usedNanos(number);
+        }
+    }
+
+    private static ApiRequest put(int key, int sortKey, int paddingBytes) {
+        ItemImage image = ItemImage.of(OptionalLong.of(1), OptionalLong.empty());
+        return new PutItemRequest(
+                TABLE,
+                ItemForm.item(new ItemKey(TABLE, "k" + key, "s" + sortKey), image, 1, paddingBytes),
+                WriteCondition.NONE,
+                ExpressionAttributes.NONE,
+                new WriteReturns(
+                        ReturnValue.NONE,
+                        ReturnConsumedCapacity.NONE,
+                        ReturnItemCollectionMetrics.NONE));
+    }
+
+    private static ApiRequest get(int key) {
+        return new GetItemRequest(
+                TABLE,
+                ItemForm.keyItem(new ItemKey(TABLE, "k" + key, "s0")),
+                ReadProjection.NONE,
+                true,
+                ExpressionAttributes.NONE,
+                ReturnConsumedCapacity.NONE);
+    }
+
+    private static ApiRequest query(int key) {
+        ExpressionAttributes values =
+                new ExpressionAttributes(
+                        Optional.empty(),
+                        Optional.of(
+                                new LinkedHashMap<>(
+                                        Map.of(":pk", new AttributeValue.S("k" + key)))));
+        return new QueryRequest(
+                TABLE,
+                QueryKeyCondition.of(ItemForm.PARTITION_KEY + " = :pk"),
+                true,
+                new RangeRead.Builder().consistentRead(true).expressionAttributes(values).build());
+    }
+
+    @Test
+    void eachAccountGetsAnEqualShareAndASmallOneIsNotRefused() {
+        Tenants tenants = new Tenants(SEED);
+        Tenant flood = tenants.add();
+        Tenant writer = tenants.add();
+        Tenant largeWriter = tenants.add();
+        Tenant reader = tenants.add();
+        Tenant querier = tenants.add();
+        Tenant small = tenants.add();
+        tenants.simulation.runFor(5 * CalmCluster.SECOND);
+        for (int i = 0; i < KEYS * QUERIED_ITEMS; i++) {
+            querier.send(put(i % KEYS, i / KEYS, 4_000), () -> {});
+        }
+        tenants.simulation.runFor(CalmCluster.SECOND);
+        assertThat(tenants.all).allSatisfy(tenant -> assertThat(tenant.errors).isEmpty());
+        small.slowestNanos = 0;
+
+        tenants.cluster.addCostModel(tenants.model);
+        flood.every(2 * CalmCluster.MILLIS, key -> put(key, 0, 100));
+        writer.loop(16, key -> put(key, 0, 100));
+        largeWriter.loop(6, key -> put(key, 0, 30_000));
+        reader.loop(32, FairSharesTest::get);
+        querier.loop(8, FairSharesTest::query);
+        small.every(100 * CalmCluster.MILLIS, key -> key % 2 == 0 ? put(key, 0, 100) : get(key));
+        tenants.simulation.runFor(SECONDS * CalmCluster.SECOND);
+
+        List<Tenant> wanting = List.of(flood, writer, largeWriter, reader, querier);
+        long share = (SECONDS * CalmCluster.SECOND - small.usedNanos()) / wanting.size();
+        assertThat(wanting)
+                .as("-Dstator.seed=%d", SEED)
+                .extracting(Tenant::usedNanos)
+                .allSatisfy(used -> assertThat(used).isCloseTo(share, withinPercentage(20)));
+        assertThat(flood.errors).isNotEmpty();
+        assertThat(small.errors).isEmpty();
+        assertThat(small.slowestNanos).isLessThan(250 * CalmCluster.MILLIS);
+        assertThat(tenants.failures).isEmpty();
+    }
+}
