@@ -48,6 +48,9 @@ final class Subcommands {
                                             "bench",
                                             "Measures any endpoint of the API under load."),
                                     new Entry(
+                                            "canary",
+                                            "Checks the answers of each endpoint, and reports success and latency."),
+                                    new Entry(
                                             "fuzz",
                                             "Sends mutated requests of every operation, and checks the answers."),
                                     new Entry(

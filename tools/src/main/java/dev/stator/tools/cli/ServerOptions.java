@@ -1,11 +1,14 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -17,25 +20,44 @@ import picocli.CommandLine.ParameterException;
  */
 final class ServerOptions {
     private static final String LOCAL = "http://127.0.0.1:8000";
+    private static final int ENDPOINTS_MAX = 256;
 
     private final CommandSpec spec;
     private final Map<String, String> environment;
     private final SigningOptions signing;
-
-    private final OptionSpec endpoint =
-            OptionSpec.builder("--endpoint", "--endpoint-url")
-                    .type(String.class)
-                    .paramLabel("URL")
-                    .description(
-                            "Where to send requests. Default: AWS_ENDPOINT_URL_DYNAMODB, AWS_ENDPOINT_URL, else "
-                                    + LOCAL
-                                    + ".")
-                    .build();
+    private final OptionSpec endpoint;
 
     ServerOptions(CommandSpec spec, Map<String, String> environment) {
+        this(spec, environment, endpointFlag("Where to send requests.").type(String.class).build());
+    }
+
+    private ServerOptions(CommandSpec spec, Map<String, String> environment, OptionSpec endpoint) {
         this.spec = spec;
         this.environment = environment;
+        this.endpoint = endpoint;
         signing = new SigningOptions(spec, environment);
+    }
+
+    /** Returns the options of a command that asks for {@link #targets}. */
+    static ServerOptions ofSeveralEndpoints(CommandSpec spec, Map<String, String> environment) {
+        return new ServerOptions(
+                spec,
+                environment,
+                endpointFlag("An endpoint; repeat the flag or use commas for more.")
+                        .type(String[].class)
+                        .splitRegex("\\s*,\\s*")
+                        .hideParamSyntax(true)
+                        .build());
+    }
+
+    private static OptionSpec.Builder endpointFlag(String purpose) {
+        return OptionSpec.builder("--endpoint", "--endpoint-url")
+                .paramLabel("URL")
+                .description(
+                        purpose
+                                + " Default: AWS_ENDPOINT_URL_DYNAMODB, AWS_ENDPOINT_URL, else "
+                                + LOCAL
+                                + ".");
     }
 
     void addTo(CommandSpec command) {
@@ -49,11 +71,34 @@ final class ServerOptions {
     }
 
     Endpoint directEndpoint() {
-        return parse(
-                Optional.ofNullable(endpoint.<String>getValue())
-                        .or(() -> variable("AWS_ENDPOINT_URL_DYNAMODB"))
-                        .or(() -> variable("AWS_ENDPOINT_URL"))
-                        .orElse(LOCAL));
+        return parse(Optional.ofNullable(endpoint.<String>getValue()).orElseGet(this::defaultUrl));
+    }
+
+    private String defaultUrl() {
+        return variable("AWS_ENDPOINT_URL_DYNAMODB")
+                .or(() -> variable("AWS_ENDPOINT_URL"))
+                .orElse(LOCAL);
+    }
+
+    /**
+     * Returns the distinct endpoints of a canary.
+     *
+     * @param usesProxy whether the variables that name a proxy count
+     */
+    List<CanaryPlan.Target> targets(boolean usesProxy) {
+        String[] given = endpoint.getValue();
+        List<String> urls = given == null ? List.of(defaultUrl()) : List.of(given);
+        if (urls.isEmpty() || urls.size() > ENDPOINTS_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(), "--endpoint takes 1 to " + ENDPOINTS_MAX + " URLs");
+        }
+        UnaryOperator<Endpoint> way = usesProxy ? this::behindProxy : UnaryOperator.identity();
+        return urls.stream()
+                .distinct()
+                .map(this::parse)
+                .map(each ->
+                        new CanaryPlan.Target(way.apply(each), way.apply(parse(each.streamsUrl()))))
+                .toList();
     }
 
     /**

@@ -58,6 +58,10 @@ public final class ToolsCommand {
                         .addSubcommand(
                                 "admin",
                                 new CommandLine(new AdminCommand(out, System.getenv()).spec()))
+                        .addSubcommand(
+                                "canary",
+                                new CommandLine(
+                                        new CanaryCommand(out, err, System.getenv()).spec()))
                         .addSubcommand("fuzz", new CommandLine(new FuzzCommand(out, err).spec()))
                         .addSubcommand(
                                 "poweroff-test", new CommandLine(new PowerOffCommand(out).spec()))

@@ -208,6 +208,16 @@ public final class Health {
         return status() == Status.HEALTHY;
     }
 
+    /** Returns whether something is known to be wrong. */
+    public boolean isUnhealthy() {
+        return status() == Status.UNHEALTHY;
+    }
+
+    /** Returns a line for each problem, the worst first. */
+    public List<String> problemLines() {
+        return problems.values().stream().map(Problem::message).toList();
+    }
+
     /** Returns one line for a healthy cluster; else the status, and a line for each problem. */
     public String forPeople() {
         if (isHealthy()) {

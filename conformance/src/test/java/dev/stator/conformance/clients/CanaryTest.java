@@ -1,0 +1,189 @@
+package dev.stator.conformance.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import dev.stator.interchange.canary.Call;
+import dev.stator.tools.cli.ToolsCommand;
+import dev.stator.tools.client.AccessKey;
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Credentials;
+import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.json.Json;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BinaryOperator;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code stator canary} and {@code stator admin upgrade-check}, against a server. */
+@SuppressWarnings("NullAway.Init")
+class CanaryTest {
+    @TempDir static Path directory;
+    private static Stator stator;
+    private static String url;
+
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @BeforeAll
+    static void start() throws Exception {
+        stator = Stator.start(directory.resolve("data"));
+        url = stator.endpoint().toString();
+    }
+
+    @AfterAll
+    static void stop() {
+        stator.close();
+    }
+
+    private int run(String... arguments) {
+        out.reset();
+        return new ToolsCommand(
+                        new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8))
+                .execute(arguments);
+    }
+
+    private int canary(String endpoints) {
+        return run("canary", "--endpoint", endpoints, "--table=kept", "--rounds=1", "--json");
+    }
+
+    private Json printed() {
+        return Json.parse(out.toString(UTF_8));
+    }
+
+    private static String closedUrl() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "http://127.0.0.1:" + free.getLocalPort();
+        }
+    }
+
+    @Test
+    void everyOperationPassesAndAClosedPortFailsAll() throws IOException {
+        assertThat(canary(closedUrl() + "," + url)).as(err.toString(UTF_8)).isEqualTo(1);
+        List<Json> endpoints = printed().member("Endpoints").list();
+        for (Call call : Call.values()) {
+            Json closed = endpoints.get(0).member("Operations").member(call.operation());
+            Json open = endpoints.get(1).member("Operations").member(call.operation());
+            assertThat(closed.member("Failed")).isEqualTo(closed.member("Requests"));
+            assertThat(open.member("Requests").text()).isNotEqualTo("0");
+            assertThat(open.member("Failed").text()).as(out.toString(UTF_8)).isEqualTo("0");
+        }
+        assertThat(stator.client().scan(scan -> scan.tableName("kept")).items()).isEmpty();
+    }
+
+    @Test
+    void wrongAnswersAreFound() throws IOException {
+        List<String> falsified =
+                List.of("Scan", "TransactGetItems", "BatchExecuteStatement", "ListTables");
+        try (Liar liar =
+                new Liar((operation, answer) ->
+                        falsified.contains(operation)
+                                ? "{}"
+                                : answer.replace("\"N\":\"2\"", "\"N\":\"1\""))) {
+            assertThat(canary(liar.url())).isEqualTo(1);
+        }
+        Json endpoint = printed().member("Endpoints").list().getFirst();
+        assertThat(endpoint.member("WrongAnswers").text()).isEqualTo("5");
+        assertThat(out.toString(UTF_8)).contains("UpdateItem: wrong answer");
+        falsified.forEach(
+                each -> assertThat(out.toString(UTF_8)).contains(each + ": wrong answer"));
+    }
+
+    @Test
+    void aTableOfTheUserIsLeftAlone() {
+        new KeyedTable("mine", "pk").create(stator.client());
+        assertThat(run("canary", "--endpoint", url, "--table=mine")).isEqualTo(1);
+        assertThat(err.toString(UTF_8)).contains("no canary has created it");
+    }
+
+    @Test
+    void upgradeCheckSaysGoThenStopWhereLatencyHasRisen() throws IOException {
+        Path state = directory.resolve("state.json");
+        String[] check = {
+            "admin", "upgrade-check", "--endpoint", url, "--state=" + state, "--json"
+        };
+        await().until(() -> run("admin", "health", "--endpoint", url) == 0);
+        assertThat(run(check)).as(out + " " + err).isZero();
+        assertThat(printed().member("Verdict").text()).isEqualTo("GO");
+
+        // No server is faster than this, however idle the machine.
+        String faster =
+                Files.readString(state).replaceAll("\"P50Millis\":[0-9.E]+", "\"P50Millis\":-9");
+        Files.writeString(state, faster);
+        assertThat(run(check)).as(out + " " + err).isEqualTo(3);
+        assertThat(out.toString(UTF_8)).contains("writes of the canary at " + url + ": the median");
+        assertThat(state).hasContent(faster);
+        await().until(() ->
+                stator.client().listTables().tableNames().stream()
+                        .noneMatch(name -> name.startsWith("stator-canary-")));
+    }
+
+    @Test
+    void upgradeCheckSaysWaitWhileAnEndpointIsDown() throws IOException {
+        String closed = closedUrl();
+        String state = "--state=" + directory.resolve("unused.json");
+        assertThat(run("admin", "upgrade-check", "--endpoint", url + "," + closed, state))
+                .isEqualTo(1);
+        assertThat(out.toString(UTF_8)).startsWith("wait: ").contains(closed);
+    }
+
+    /** Passes calls on to the server, and changes its answers. */
+    private static final class Liar implements AutoCloseable {
+        private final ClientLoop loop = new ClientLoop();
+        private final WaitingClient server =
+                new WaitingClient(
+                        loop,
+                        new Endpoint(url, stator.endpoint()),
+                        new Credentials(AccessKey.ANY, "", "us-east-1", "dynamodb"));
+        private final HttpServer http =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+
+        /**
+         * @param change takes the name of the operation and the true answer
+         */
+        Liar(BinaryOperator<String> change) throws IOException {
+            http.createContext("/", exchange -> answer(exchange, change));
+            http.start();
+        }
+
+        private void answer(HttpExchange exchange, BinaryOperator<String> change)
+                throws IOException {
+            String target = String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target"));
+            try (exchange) {
+                WaitingClient.Response truth =
+                        server.call(target, exchange.getRequestBody().readAllBytes());
+                String operation = target.substring(target.indexOf('.') + 1);
+                byte[] body =
+                        change.apply(operation, new String(truth.body(), UTF_8)).getBytes(UTF_8);
+                exchange.sendResponseHeaders(truth.status(), body.length);
+                exchange.getResponseBody().write(body);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        String url() {
+            return "http://127.0.0.1:" + http.getAddress().getPort();
+        }
+
+        @Override
+        public void close() {
+            http.stop(0);
+            loop.close();
+        }
+    }
+}

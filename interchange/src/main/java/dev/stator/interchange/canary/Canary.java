@@ -1,0 +1,75 @@
+package dev.stator.interchange.canary;
+
+import dev.stator.interchange.canary.Outcome.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Runs rounds of checks through one endpoint. Owned by one thread.
+ *
+ * <p>Each round writes a new random value, so no stale answer passes. Rounds take their partition
+ * keys from a ring. So they visit all partitions, failed rounds leave a bounded number of items,
+ * and a write whose outcome stayed unknown is over before its key is used again.
+ */
+public final class Canary {
+    /** The length of the ring. It is prime, so rounds of every period visit all keys. */
+    static final int KEYS = 31;
+
+    private final CanaryTable table;
+    private final String name;
+    private int rounds;
+
+    /**
+     * @param name differs from that of every other canary that uses the table at the same time
+     */
+    public Canary(CanaryTable table, String name) {
+        this.table = table;
+        this.name = name.replaceAll("[^A-Za-z0-9_.-]", "_");
+    }
+
+    /**
+     * Runs the checks in order. An endpoint that leaves the first check unanswered is spared the
+     * others: each would wait as long.
+     */
+    public List<Outcome> round(Connection connection, List<Check> checks)
+            throws InterruptedException {
+        String key = name + "/" + rounds;
+        rounds = (rounds + 1) % KEYS;
+        List<Outcome> outcomes = new ArrayList<>();
+        boolean answers = true;
+        for (Check check : checks) {
+            Conversation talk = new Conversation(connection, check);
+            if (!answers || !passes(check, talk, key)) {
+                talk.skipRest();
+            }
+            if (outcomes.isEmpty()) {
+                answers =
+                        talk.outcomes().stream().noneMatch(it -> it.result() == Result.UNANSWERED);
+            }
+            outcomes.addAll(talk.outcomes());
+        }
+        return outcomes;
+    }
+
+    private boolean passes(Check check, Conversation talk, String key) throws InterruptedException {
+        Items items = new Items(table, key, check.name(), UUID.randomUUID().toString());
+        ItemChecks direct = new ItemChecks(talk, items);
+        FeedChecks fed = new FeedChecks(talk, items);
+        try {
+            switch (check) {
+                case ITEM -> direct.item();
+                case CONDITION -> direct.condition();
+                case BATCH -> direct.batch();
+                case TRANSACTION -> direct.transaction();
+                case STATEMENT -> direct.statement();
+                case TABLE -> direct.table();
+                case INDEX -> fed.index();
+                case STREAM -> fed.stream();
+            }
+            return true;
+        } catch (Conversation.Ended failed) {
+            return false;
+        }
+    }
+}

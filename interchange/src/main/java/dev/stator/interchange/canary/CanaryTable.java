@@ -1,0 +1,93 @@
+package dev.stator.interchange.canary;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The table of a canary: on demand, with a global index and a stream. */
+public record CanaryTable(String name) {
+    static final String INDEX = "by-mark";
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{3,255}");
+    private static final String NOT_FOUND = "ResourceNotFoundException";
+
+    /** The server has refused for a reason that does not pass, such as a wrong key. */
+    public static final class UnusableException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        UnusableException(String message) {
+            super(message);
+        }
+    }
+
+    public CanaryTable {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "the name of a table has 3 to 255 letters, digits, '_', '-' and '.'");
+        }
+    }
+
+    /**
+     * Creates the table unless it exists. Call it until it returns true.
+     *
+     * @return whether the table is ready for rounds
+     * @throws UnusableException also if the table exists and is not a canary's
+     */
+    public boolean prepare(Connection connection) throws IOException, InterruptedException {
+        Answer table = call(connection, "DescribeTable", naming(), NOT_FOUND);
+        if (!table.isSuccess()) {
+            call(connection, "CreateTable", definition(), "ResourceInUseException");
+            return false;
+        }
+        if (!table.at("/Table/TableStatus").equals("ACTIVE")) {
+            return false;
+        }
+        if (!table.each("/Table/KeySchema", "/AttributeName").equals(List.of("pk", "sk"))
+                || !table.each("/Table/GlobalSecondaryIndexes", "/IndexName").equals(List.of(INDEX))
+                || !table.at("/Table/StreamSpecification/StreamViewType").equals("NEW_IMAGE")) {
+            throw new UnusableException(
+                    "the table '%s' exists, and no canary has created it".formatted(name));
+        }
+        return table.at("/Table/GlobalSecondaryIndexes/0/IndexStatus").equals("ACTIVE");
+    }
+
+    private String definition() {
+        return """
+        {"TableName":"%s","BillingMode":"PAY_PER_REQUEST",
+         "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"},
+           {"AttributeName":"sk","AttributeType":"S"},{"AttributeName":"mark","AttributeType":"S"}],
+         "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"},{"AttributeName":"sk","KeyType":"RANGE"}],
+         "GlobalSecondaryIndexes":[{"IndexName":"by-mark","Projection":{"ProjectionType":"ALL"},
+           "KeySchema":[{"AttributeName":"mark","KeyType":"HASH"}]}],
+         "StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_IMAGE"}}\
+        """
+                .formatted(name);
+    }
+
+    public void delete(Connection connection) throws IOException, InterruptedException {
+        call(connection, "DeleteTable", naming(), NOT_FOUND);
+    }
+
+    /** Returns a request that has only the table's name. */
+    String naming() {
+        return "{\"TableName\":\"" + name + "\"}";
+    }
+
+    private static Answer call(
+            Connection connection, String operation, String body, String acceptedError)
+            throws IOException, InterruptedException {
+        Connection.Reply reply = connection.call(Call.TABLES + operation, body.getBytes(UTF_8));
+        Answer answer = new Answer(reply);
+        if (answer.isSuccess() || answer.errorType().equals(acceptedError)) {
+            return answer;
+        }
+        String problem = operation + ": " + answer.error();
+        boolean passes =
+                reply.status() >= 500
+                        || answer.errorType().equals("ThrottlingException")
+                        || answer.errorType().equals("ResourceInUseException");
+        throw passes ? new IOException(problem) : new UnusableException(problem);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.stator.interchange.canary;
+
+import dev.stator.interchange.canary.Conversation.Ended;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The checks of what follows a write after a while: the global index and the stream. */
+record FeedChecks(Conversation talk, Items items) {
+    private static final int SHARD_PAGES_MAX = 10;
+
+    void index() throws Ended, InterruptedException {
+        String mark = Items.text(items.value());
+        talk.ask(Call.PUT_ITEM, items.request("\"Item\":" + items.item(",\"mark\":" + mark)));
+        String query =
+                items.request(
+                        """
+                        "IndexName":"%s","KeyConditionExpression":"mark = :m",
+                        "ExpressionAttributeValues":{":m":%s}\
+                        """
+                                .formatted(CanaryTable.INDEX, mark));
+        talk.await(
+                () -> items.isAt(talk.ask(Call.QUERY, query), "/Items/0", 1),
+                "the index lacks the item");
+        talk.await(
+                () -> items.isAt(talk.ask(Call.GET_ITEM, items.about("")), "/Item", 1),
+                "an eventually consistent read lacks the item");
+        talk.ask(Call.DELETE_ITEM, items.about(""));
+    }
+
+    void stream() throws Ended, InterruptedException {
+        String arn =
+                talk.ask(Call.DESCRIBE_TABLE, items.table().naming()).at("/Table/LatestStreamArn");
+        talk.expect(!arn.isEmpty(), "the table has no stream");
+        List<String> iterators = new ArrayList<>();
+        for (String shard : openShards(arn)) {
+            String request =
+                    "{\"StreamArn\":\"%s\",\"ShardId\":\"%s\",\"ShardIteratorType\":\"LATEST\"}"
+                            .formatted(arn, shard);
+            iterators.add(talk.ask(Call.GET_SHARD_ITERATOR, request).at("/ShardIterator"));
+        }
+        talk.ask(Call.PUT_ITEM, items.put());
+        talk.await(() -> readsOn(iterators), "the stream lacks the change");
+        talk.ask(Call.DELETE_ITEM, items.about(""));
+    }
+
+    /** Returns the shards without a listed child. One of them may have ended just now. */
+    private List<String> openShards(String arn) throws Ended, InterruptedException {
+        List<String> shards = new ArrayList<>();
+        List<String> parents = new ArrayList<>();
+        String start = "";
+        for (int pages = 0; pages < SHARD_PAGES_MAX; pages++) {
+            Answer page =
+                    talk.ask(
+                            Call.DESCRIBE_STREAM, "{\"StreamArn\":\"%s\"%s}".formatted(arn, start));
+            List<String> listed = page.each("/StreamDescription/Shards", "/ShardId");
+            shards.addAll(listed);
+            for (int i = 0; i < listed.size(); i++) {
+                parents.add(page.at("/StreamDescription/Shards/" + i + "/ParentShardId"));
+            }
+            String last = page.at("/StreamDescription/LastEvaluatedShardId");
+            if (last.isEmpty()) {
+                break;
+            }
+            start = ",\"ExclusiveStartShardId\":\"" + last + "\"";
+        }
+        shards.removeAll(parents);
+        talk.expect(!shards.isEmpty(), "the stream has no shard");
+        return shards;
+    }
+
+    /**
+     * Advances each iterator once.
+     *
+     * @return whether the change was read, or a shard has ended so that it may be in a new one
+     */
+    private boolean readsOn(List<String> iterators) throws Ended, InterruptedException {
+        for (int i = 0; i < iterators.size(); i++) {
+            Answer page =
+                    talk.ask(Call.GET_RECORDS, "{\"ShardIterator\":\"" + iterators.get(i) + "\"}");
+            iterators.set(i, page.at("/NextShardIterator"));
+            int records = page.each("/Records", "/eventName").size();
+            for (int record = 0; record < records; record++) {
+                if (items.isAt(page, "/Records/" + record + "/dynamodb/NewImage", 1)) {
+                    return true;
+                }
+            }
+            if (iterators.get(i).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

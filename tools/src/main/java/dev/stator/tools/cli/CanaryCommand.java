@@ -1,0 +1,130 @@
+package dev.stator.tools.cli;
+
+import dev.stator.interchange.canary.CanaryTable;
+import dev.stator.tools.canary.CanaryPlan;
+import dev.stator.tools.canary.CanaryReport;
+import dev.stator.tools.canary.CanaryRun;
+import dev.stator.tools.canary.EndpointTally;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/** {@code stator canary}: checks what clients get from each endpoint. */
+final class CanaryCommand implements Callable<Integer> {
+    private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+    private static final int INTERVAL_SECONDS_MAX = 3_600;
+
+    private final PrintStream out;
+    private final PrintStream err;
+    private final CommandSpec spec;
+    private final ServerOptions server;
+    private final OptionSpec rounds =
+            OptionSpec.builder("--rounds")
+                    .type(int.class)
+                    .paramLabel("N")
+                    .defaultValue("10")
+                    .description(
+                            "Rounds through each endpoint. With 0, run until stopped and report each minute. Default: 10.")
+                    .build();
+    private final OptionSpec interval =
+            OptionSpec.builder("--interval")
+                    .type(double.class)
+                    .paramLabel("SECONDS")
+                    .defaultValue("1")
+                    .description("From the start of a round to that of the next. Default: 1.")
+                    .build();
+    private final OptionSpec table =
+            OptionSpec.builder("--table")
+                    .type(String.class)
+                    .paramLabel("NAME")
+                    .description(
+                            "Use this table, create it if need be, and keep it. Default: a new table, which is deleted at the end.")
+                    .build();
+    private final OptionSpec json =
+            OptionSpec.builder("--json")
+                    .type(boolean.class)
+                    .defaultValue("false")
+                    .description("Print each report as one line of JSON.")
+                    .build();
+
+    CanaryCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
+        this.out = out;
+        this.err = err;
+        spec = CommandSpec.wrapWithoutInspection(this).name("canary");
+        server = ServerOptions.ofSeveralEndpoints(spec, environment);
+    }
+
+    CommandSpec spec() {
+        spec.mixinStandardHelpOptions(true);
+        server.addTo(spec);
+        spec.addOption(rounds).addOption(interval).addOption(table).addOption(json);
+        spec.usageMessage()
+                .sortOptions(false)
+                .header(
+                        "Calls every kind of operation through each endpoint, checks the answers, and reports success and latency.",
+                        "")
+                .footer(
+                        "",
+                        "Examples:",
+                        "  stator canary --endpoint http://10.0.0.1:8000,http://10.0.0.2:8000,http://10.0.0.3:8000",
+                        "  stator canary --rounds 0 --table canary --json",
+                        "",
+                        "Exit codes: 0 every call passed, 1 one failed or there was no table, 2 wrong flags.",
+                        "");
+        return spec;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        int count = rounds.getValue();
+        double seconds = interval.getValue();
+        if (count < 0) {
+            throw new ParameterException(spec.commandLine(), "--rounds must not be negative");
+        }
+        if (!(seconds >= 0 && seconds <= INTERVAL_SECONDS_MAX)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--interval must be from 0 to " + INTERVAL_SECONDS_MAX);
+        }
+        Duration pace = Duration.ofMillis(Math.round(seconds * 1_000));
+        boolean isEndless = count == 0;
+        CanaryPlan plan =
+                new CanaryPlan(
+                        server.targets(true), server.credentials(), server.authorities(), kept());
+        try (CanaryRun run = new CanaryRun(plan, err::println, err::println)) {
+            run.prepare();
+            CanaryReport report;
+            do {
+                Instant from = now();
+                List<EndpointTally> tallies =
+                        isEndless
+                                ? run.measure(Integer.MAX_VALUE, pace, REPORT_PERIOD)
+                                : run.measure(count, pace, UNLIMITED);
+                report = new CanaryReport(from, now(), tallies);
+                out.println(json.getValue() ? report.asJson() : report.forPeople(!isEndless));
+            } while (isEndless && !run.isStopping() && !out.checkError());
+            return report.passes() ? ToolsCommand.OK : ToolsCommand.FAILED;
+        }
+    }
+
+    private Optional<CanaryTable> kept() {
+        try {
+            return Optional.ofNullable(table.<String>getValue()).map(CanaryTable::new);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--table: " + e.getMessage(), e);
+        }
+    }
+
+    private static Instant now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    }
+}

@@ -1,0 +1,238 @@
+package dev.stator.tools.cli;
+
+import dev.stator.interchange.canary.Connection;
+import dev.stator.tools.canary.CanaryPlan;
+import dev.stator.tools.canary.CanaryRun;
+import dev.stator.tools.canary.EndpointTally;
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.json.Json;
+import dev.stator.tools.report.Health;
+import dev.stator.tools.upgrade.Advice;
+import dev.stator.tools.upgrade.Advice.Verdict;
+import dev.stator.tools.upgrade.Baseline;
+import dev.stator.tools.upgrade.Reading;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Checks the health, reads what the nodes have measured, and runs a canary. Only the nodes' measure
+ * needs this version; the rest works with every node that has {@code stator admin}.
+ */
+final class UpgradeCheck implements AutoCloseable {
+    /** Enough for more than a hundred reads, and as many writes. */
+    private static final int ROUNDS = 10;
+
+    private static final Duration ROUNDS_LIMIT = Duration.ofSeconds(30);
+
+    /** How far back the nodes' measure is read at most. */
+    private static final Duration WINDOW_MAX = Duration.ofMinutes(2);
+
+    private final CanaryPlan plan;
+    private final Settings settings;
+    private final ClientLoop loop;
+    private final CanaryRun canary;
+
+    /**
+     * @param stateDirectory has the file of each cluster, where none is named
+     * @param accepts whether the present figures become the baseline, whatever they are
+     */
+    record Settings(
+            Optional<Path> stateFile, Path stateDirectory, double latencyFactor, boolean accepts) {}
+
+    /** The check cannot go on, and a later one may. */
+    private static final class NotYetException extends Exception {
+        private static final long serialVersionUID = 1L;
+        private final transient List<String> reasons;
+
+        NotYetException(List<String> reasons) {
+            this.reasons = reasons;
+        }
+    }
+
+    private interface Inquiry<T> {
+        T of(AdminClient client) throws IOException, InterruptedException;
+    }
+
+    UpgradeCheck(CanaryPlan plan, Settings settings, Consumer<String> warnings) {
+        this.plan = plan;
+        this.settings = settings;
+        loop = new ClientLoop(plan.authorities());
+        canary = new CanaryRun(plan, _ -> {}, warnings); // Failures become reasons.
+    }
+
+    /**
+     * @throws IOException if a later check would fail too: the key is refused, or the state's file
+     */
+    Advice run() throws IOException, InterruptedException {
+        try {
+            return check();
+        } catch (NotYetException e) {
+            return Advice.waitFor(e.reasons);
+        }
+    }
+
+    private Advice check() throws IOException, InterruptedException, NotYetException {
+        List<String> notes = new ArrayList<>();
+        Endpoint first = plan.targets().getFirst().tables();
+        requireHealth(first);
+        List<Json> nodes =
+                Json.parse(ask(first, client -> client.ask("ListNodes", "{}")))
+                        .member("Nodes")
+                        .list();
+        Path file = settings.stateFile().orElseGet(() -> fileOf(nodes));
+        Baseline stored = Baseline.read(file, Instant.now());
+        Baseline baseline = settings.accepts() ? Baseline.none() : stored;
+        Reading reading = new Reading();
+        readNodes(reading, baseline);
+        List<String> failures = runCanary(reading);
+        if (canary.isStopping()) {
+            throw new NotYetException(List.of("the check was stopped"));
+        }
+        // The rounds took a while, and the verdict is about the present.
+        Health health = requireHealth(first);
+        notes.add(
+                baseline.exists()
+                        ? "compared with the check of %s in %s"
+                                .formatted(baseline.at().truncatedTo(ChronoUnit.SECONDS), file)
+                        : "there is no earlier check in " + file + " to compare latency with");
+        noteGaps(health, nodes, reading, notes);
+        List<String> reasons = new ArrayList<>(failures);
+        if (!settings.accepts()) {
+            reasons.addAll(baseline.rises(reading, settings.latencyFactor()));
+        }
+        if (!reasons.isEmpty()) {
+            return new Advice(Verdict.STOP, reasons, notes, reading);
+        }
+        baseline.with(reading, Instant.now()).write(file);
+        return new Advice(Verdict.GO, List.of(), notes, reading);
+    }
+
+    private Health requireHealth(Endpoint endpoint)
+            throws IOException, InterruptedException, NotYetException {
+        Health health = ask(endpoint, AdminClient::health);
+        if (health.isUnhealthy()) {
+            throw new NotYetException(health.problemLines());
+        }
+        return health;
+    }
+
+    private void readNodes(Reading reading, Baseline baseline)
+            throws IOException, InterruptedException, NotYetException {
+        long now = Instant.now().getEpochSecond();
+        long from =
+                Math.clamp(baseline.at().getEpochSecond(), now - WINDOW_MAX.toSeconds(), now - 1);
+        String request = "{\"From\":%d,\"StepSeconds\":10,\"Subjects\":1}".formatted(from);
+        for (CanaryPlan.Target target : plan.targets()) {
+            try {
+                reading.addNodes(
+                        ask(
+                                target.tables(),
+                                client -> client.ask("DescribeAvailability", request)));
+            } catch (AdminClient.RefusedCallException e) {
+                // A node of an earlier version does not measure.
+                if (!String.valueOf(e.getMessage()).contains("UnknownOperation")) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns the problems of the canary. The first round warms both sides, and is not timed. */
+    private List<String> runCanary(Reading reading) throws InterruptedException {
+        try {
+            canary.prepare();
+        } catch (IOException e) {
+            return List.of(String.valueOf(e.getMessage()));
+        }
+        List<EndpointTally> all = new ArrayList<>(canary.measure(1, Duration.ZERO, ROUNDS_LIMIT));
+        List<EndpointTally> timed = canary.measure(ROUNDS, Duration.ZERO, ROUNDS_LIMIT);
+        timed.forEach(reading::addCanary);
+        all.addAll(timed);
+        List<String> problems = new ArrayList<>();
+        for (EndpointTally tally : all) {
+            for (String problem : tally.problems().keySet()) {
+                problems.add("the canary fails at " + tally.endpoint() + ": " + problem);
+            }
+        }
+        for (EndpointTally tally : timed) {
+            if (tally.rounds() < ROUNDS && tally.problems().isEmpty()) {
+                problems.add(
+                        "the canary at %s has made only %d of %d rounds in %d s"
+                                .formatted(
+                                        tally.endpoint(),
+                                        tally.rounds(),
+                                        ROUNDS,
+                                        ROUNDS_LIMIT.toSeconds()));
+            }
+        }
+        return problems.stream().distinct().toList();
+    }
+
+    private void noteGaps(Health health, List<Json> nodes, Reading reading, List<String> notes) {
+        if (!health.isHealthy()) {
+            notes.add(
+                    "below feature level 9 not every replica can be checked: stator_replicas_stopped"
+                            + " must be 0 on all nodes");
+        }
+        List<String> routers =
+                nodes.stream()
+                        .filter(node ->
+                                node.member("Roles").list().contains(new Json.Text("router")))
+                        .map(node -> node.member("Name").text())
+                        .toList();
+        List<String> unmeasured = routers.stream().filter(name -> !reading.hasNode(name)).toList();
+        if (!unmeasured.isEmpty()) {
+            notes.add(
+                    "no figures of clients' requests from %s: an earlier version, or not among the endpoints"
+                            .formatted(String.join(", ", unmeasured)));
+        }
+        if (plan.targets().size() < routers.size()) {
+            notes.add(
+                    "the canary has used %d of the endpoints of %d routers: name all with --endpoint"
+                            .formatted(plan.targets().size(), routers.size()));
+        }
+    }
+
+    /** Names the file after the nodes, since no answer names the cluster. */
+    private Path fileOf(List<Json> nodes) {
+        List<String> names =
+                nodes.stream()
+                        .map(node -> node.member("Name").text() + " " + node.member("Zone").text())
+                        .sorted()
+                        .toList();
+        return settings.stateDirectory()
+                .resolve("upgrade-check-%08x.json".formatted(names.hashCode()));
+    }
+
+    private <T> T ask(Endpoint endpoint, Inquiry<T> inquiry)
+            throws IOException, InterruptedException, NotYetException {
+        try (WaitingClient client =
+                new WaitingClient(
+                        loop, endpoint, plan.credentials(), 3 * Connection.TIMEOUT_SECONDS)) {
+            return inquiry.of(new AdminClient(client));
+        } catch (AdminClient.RefusedCallException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new NotYetException(List.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    boolean isStopping() {
+        return canary.isStopping();
+    }
+
+    @Override
+    public void close() {
+        canary.close();
+        loop.close();
+    }
+}

@@ -1,0 +1,133 @@
+package dev.stator.tools.cli;
+
+import dev.stator.tools.canary.CanaryPlan;
+import dev.stator.tools.upgrade.Advice;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/** {@code stator admin upgrade-check}: says whether the next node may be restarted. */
+final class UpgradeCheckCommand implements Callable<Integer> {
+    /** The exit code where errors or latency have risen. */
+    static final int STOP = 3;
+
+    private final PrintStream out;
+    private final Map<String, String> environment;
+    private final CommandSpec spec;
+    private final ServerOptions server;
+    private final OptionSpec wait =
+            OptionSpec.builder("--wait")
+                    .type(int.class)
+                    .paramLabel("SECONDS")
+                    .defaultValue("0")
+                    .description("Check again and again for so long, until the verdict is go.")
+                    .build();
+    private final OptionSpec state =
+            OptionSpec.builder("--state")
+                    .type(Path.class)
+                    .paramLabel("FILE")
+                    .description(
+                            "Keep the figures of passed checks here. Default: a file for the cluster in ~/.local/state/stator.")
+                    .build();
+    private final OptionSpec factor =
+            OptionSpec.builder("--latency-factor")
+                    .type(double.class)
+                    .paramLabel("X")
+                    .defaultValue("2")
+                    .description("How many times longer calls may take than before. Default: 2.")
+                    .build();
+    private final OptionSpec accept =
+            OptionSpec.builder("--accept")
+                    .type(boolean.class)
+                    .defaultValue("false")
+                    .description(
+                            "Forget earlier checks, and take the present errors and latency as normal.")
+                    .build();
+    private final OptionSpec json =
+            OptionSpec.builder("--json")
+                    .type(boolean.class)
+                    .defaultValue("false")
+                    .description("Print the answer as JSON.")
+                    .build();
+
+    UpgradeCheckCommand(PrintStream out, Map<String, String> environment) {
+        this.out = out;
+        this.environment = environment;
+        spec = CommandSpec.wrapWithoutInspection(this).name("upgrade-check");
+        server = ServerOptions.ofSeveralEndpoints(spec, environment);
+    }
+
+    CommandLine commandLine() {
+        spec.mixinStandardHelpOptions(true);
+        server.addTo(spec);
+        spec.addOption(wait).addOption(state).addOption(factor).addOption(accept).addOption(json);
+        spec.usageMessage()
+                .sortOptions(false)
+                .header(
+                        "Says whether the next node may be restarted, and says stop where errors or latency have risen since the last check.",
+                        "")
+                .footer(
+                        "",
+                        "Run it before the first restart and after each one, with the endpoints of all routers.",
+                        "",
+                        "Exit codes: 0 go, 1 wait or the check could not be made, 2 wrong flags, 3 stop.",
+                        "");
+        return new CommandLine(spec);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        int seconds = wait.getValue();
+        double latencyFactor = factor.getValue();
+        if (seconds < 0) {
+            throw new ParameterException(spec.commandLine(), "--wait must not be negative");
+        }
+        if (!(latencyFactor >= 1)) {
+            throw new ParameterException(spec.commandLine(), "--latency-factor must be at least 1");
+        }
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        CanaryPlan plan =
+                new CanaryPlan(
+                        server.targets(false),
+                        server.credentials(),
+                        server.authorities(),
+                        Optional.empty());
+        UpgradeCheck.Settings settings =
+                new UpgradeCheck.Settings(
+                        Optional.ofNullable(state.getValue()),
+                        stateDirectory(),
+                        latencyFactor,
+                        accept.getValue());
+        try (UpgradeCheck check =
+                new UpgradeCheck(plan, settings, spec.commandLine().getErr()::println)) {
+            Advice advice = check.run();
+            while (advice.verdict() != Advice.Verdict.GO
+                    && System.nanoTime() - deadlineNanos < 0
+                    && !check.isStopping()) {
+                Thread.sleep(Question.WAIT_STEP_MILLIS);
+                advice = check.run();
+            }
+            out.println(json.getValue() ? advice.asJson() : advice.forPeople());
+            return switch (advice.verdict()) {
+                case GO -> ToolsCommand.OK;
+                case WAIT -> ToolsCommand.FAILED;
+                case STOP -> STOP;
+            };
+        }
+    }
+
+    private Path stateDirectory() {
+        String named = environment.getOrDefault("XDG_STATE_HOME", "");
+        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+        return (named.isEmpty() ? Path.of(home, ".local", "state") : Path.of(named))
+                .resolve("stator");
+    }
+}

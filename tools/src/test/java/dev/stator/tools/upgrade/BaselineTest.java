@@ -1,0 +1,108 @@
+package dev.stator.tools.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.tools.canary.Figures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BaselineTest {
+    private static final Instant NOW = Instant.parse("2026-12-24T18:00:00Z");
+    private static final String NODE = "reads at node a";
+
+    private static Reading reading(
+            String subject, long calls, long failed, double p50, double p99) {
+        Reading reading = new Reading();
+        reading.figures().put(subject, new Figures(calls, failed, p50, p99));
+        return reading;
+    }
+
+    private static Baseline after(long calls, long failed, double p50, double p99) {
+        return Baseline.none().with(reading(NODE, calls, failed, p50, p99), NOW);
+    }
+
+    @Test
+    void errorsRiseBeyondTwiceTheEarlierShare() {
+        Baseline baseline = after(10_000, 10, 1, 5);
+        assertThat(baseline.rises(reading(NODE, 10_000, 20, 1, 5), 2)).isEmpty();
+        assertThat(baseline.rises(reading(NODE, 10_000, 30, 1, 5), 2))
+                .containsExactly(NODE + ": 30 of 10000 have failed; 10 of 10000 at the last check");
+    }
+
+    @Test
+    void withoutEarlierFiguresOnlyErrorsCount() {
+        assertThat(Baseline.none().rises(reading(NODE, 500, 2, 900, 900), 2)).isEmpty();
+        assertThat(Baseline.none().rises(reading(NODE, 500, 3, 1, 1), 2))
+                .containsExactly(NODE + ": 3 of 500 have failed");
+    }
+
+    @Test
+    void latencyRisesBeyondTheFactorAndTheSlack() {
+        Baseline baseline = after(1_000, 0, 10, 50);
+        assertThat(baseline.rises(reading(NODE, 1_000, 0, 25, 300), 2)).isEmpty();
+        assertThat(baseline.rises(reading(NODE, 99, 0, 500, 900), 2)).isEmpty();
+        assertThat(baseline.rises(reading(NODE, 1_000, 0, 26, 50), 3)).isEmpty();
+        assertThat(baseline.rises(reading(NODE, 1_000, 0, 26, 50), 2))
+                .containsExactly(NODE + ": the median is 26.0 ms; 10.0 ms at the last check");
+        assertThat(baseline.rises(reading(NODE, 1_000, 0, 10, 301), 2))
+                .singleElement()
+                .asString()
+                .contains("99th percentile");
+    }
+
+    @Test
+    void smallRisesDoNotAddUp() {
+        Baseline baseline = after(1_000, 0, 10, 50).with(reading(NODE, 1_000, 0, 20, 50), NOW);
+        assertThat(baseline.rises(reading(NODE, 1_000, 0, 40, 50), 2))
+                .containsExactly(NODE + ": the median is 40.0 ms; 10.0 ms at the first check");
+    }
+
+    @Test
+    void anotherEndpointStandsInForOneThatWasNotChecked() {
+        Baseline baseline =
+                Baseline.none().with(reading("reads of the canary at http://a", 200, 0, 2, 9), NOW);
+        assertThat(baseline.rises(reading("reads of the canary at http://b", 200, 0, 50, 60), 2))
+                .hasSize(1);
+        assertThat(baseline.rises(reading("writes of the canary at http://b", 200, 0, 50, 60), 2))
+                .isEmpty();
+    }
+
+    @Test
+    void nodesThatDidNotAnswerHaveNoFigures() {
+        Reading reading = new Reading();
+        reading.addNodes(
+                """
+                {"Nodes":[{"Name":"a","Answer":"ANSWERED","Writes":{"Requests":0,"Failed":0},
+                  "Reads":{"Requests":200,"Failed":4,"P50Millis":1.5,"P99Millis":8}},
+                 {"Name":"b","Answer":"OLDER"}]}
+                """);
+        assertThat(reading.figures()).containsEntry(NODE, new Figures(200, 4, 1.5, 8));
+        assertThat(reading.hasNode("b")).isFalse();
+    }
+
+    @Test
+    void theFileKeepsFiguresForADay(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("new/state.json");
+        assertThat(Baseline.read(file, NOW).exists()).isFalse();
+        after(1_000, 1, 10, 50).write(file);
+        assertThat(Baseline.read(file, NOW.plus(Baseline.AGE_MAX)).last().figures())
+                .containsEntry(NODE, new Figures(1_000, 1, 10, 50));
+        assertThat(Baseline.read(file, NOW.plus(Baseline.AGE_MAX).plusSeconds(1)).exists())
+                .isFalse();
+    }
+
+    @Test
+    void aForeignFileIsRefused(@TempDir Path directory) throws IOException {
+        for (String text : List.of("name: alpha", "{}", "[1]", "{\"At\":\"" + NOW + "\"}")) {
+            Path file = Files.writeString(directory.resolve("other"), text);
+            assertThatThrownBy(() -> Baseline.read(file, NOW))
+                    .hasMessageContaining("upgrade-check did not write it");
+        }
+    }
+}
