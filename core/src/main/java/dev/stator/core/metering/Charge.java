@@ -12,6 +12,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * What one call to a partition costs. ConsumedCapacity, the buckets of routers and partitions, and
@@ -23,7 +24,25 @@ import java.util.Optional;
  *     units}
  */
 public record Charge(Access access, double units, List<IndexUnits> indexes) {
-    public static final Charge FREE = read(0);
+    public static final Charge FREE = new Charge(Access.READ, 0, List.of());
+
+    /** The charges of small items, by half units, so that their calls allocate none. */
+    private static final List<Charge> SMALL_READS = small(Access.READ);
+
+    private static final List<Charge> SMALL_WRITES = small(Access.WRITE);
+
+    private static List<Charge> small(Access access) {
+        return IntStream.range(0, 128)
+                .mapToObj(halves -> new Charge(access, halves / 2.0, List.of()))
+                .toList();
+    }
+
+    private static Charge plain(Access access, double units) {
+        List<Charge> small = access == Access.READ ? SMALL_READS : SMALL_WRITES;
+        return 2 * units < small.size()
+                ? small.get((int) (2 * units))
+                : new Charge(access, units, List.of());
+    }
 
     /** Returns the charge for an answer. Calls that clients do not pay for are {@link #FREE}. */
     public static Charge of(PartitionRequest<?> request, PartitionResponse response) {
@@ -100,7 +119,9 @@ public record Charge(Access access, double units, List<IndexUnits> indexes) {
                 for (int i = 0; i < indexes.size(); i++) {
                     units += indexes.get(i).isLocal() ? indexes.get(i).units() : 0;
                 }
-                yield new Charge(Access.WRITE, units, indexes);
+                yield indexes.isEmpty()
+                        ? plain(Access.WRITE, units)
+                        : new Charge(Access.WRITE, units, indexes);
             }
             case PartitionResponse.ConditionFailed failed -> ofTable(failed.sizeBytes(), 0, kind);
             case PartitionResponse.Refused(ApiError error, int sizeBytes)
@@ -112,12 +133,11 @@ public record Charge(Access access, double units, List<IndexUnits> indexes) {
     }
 
     private static Charge ofTable(int beforeBytes, int afterBytes, WriteKind kind) {
-        return new Charge(
-                Access.WRITE, CapacityUnits.write(beforeBytes, afterBytes, kind), List.of());
+        return plain(Access.WRITE, CapacityUnits.write(beforeBytes, afterBytes, kind));
     }
 
     private static Charge read(double units) {
-        return new Charge(Access.READ, units, List.of());
+        return plain(Access.READ, units);
     }
 
     public boolean isFree() {

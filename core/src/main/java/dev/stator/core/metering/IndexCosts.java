@@ -8,6 +8,7 @@ import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -23,6 +24,12 @@ public final class IndexCosts {
 
     private IndexCosts(List<Index> indexes) {
         this.indexes = indexes;
+    }
+
+    /** Returns the costs in all indexes of a table. */
+    public static IndexCosts of(TableSchema schema) {
+        return NONE.and(schema.key(), schema.localIndexes())
+                .and(schema.key(), schema.globalIndexes());
     }
 
     /** Returns the costs in these indexes too. */

@@ -10,7 +10,6 @@ import dev.stator.core.wire.PartitionResponse.Page;
 import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
 import dev.stator.model.capacity.CapacityUnits;
-import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.codec.MalformedEncodingException;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,8 +167,8 @@ final class ItemFetch {
             }
             evaluatedCount++;
             evaluatedBytes += ItemSize.of(entry);
-            double units = CapacityUnits.read(stored.sizeBytes(), ReadKind.STRONG);
-            fetched = fetched.plus(new Fetched(stored.sizeBytes(), (long) units));
+            long blocks = CapacityUnits.readBlocks(stored.sizeBytes());
+            fetched = fetched.plus(new Fetched(stored.sizeBytes(), blocks));
             if (request.filter().isEmpty() || request.filter().get().matches(item)) {
                 count++;
                 if (!request.countOnly()) {

@@ -1,8 +1,10 @@
 package dev.stator.core.routing;
 
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.transactions.Client;
@@ -108,6 +110,11 @@ final class RequestRun implements OperationContext {
     }
 
     @Override
+    public boolean leadersCountIndexes() {
+        return core.throttling().isAvailable();
+    }
+
+    @Override
     public String operationName() {
         return arrival.request().operationName();
     }
@@ -190,21 +197,37 @@ final class RequestRun implements OperationContext {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range request,
+            PageCharge before,
             Consumer<RangeOutcome> then) {
         Answer<RangeOutcome> answer = new Answer<>(then);
+        RequestTolls.Call toll = tolls.new Call(table, read, request, before);
         if (request.range().isEmpty()) {
-            answer.accept(new RangeOutcome.Served(EMPTY_PAGE, Optional.empty()));
+            readNothing(toll, answer);
             return;
         }
         Spot spot =
                 request.forward()
                         ? new Spot.At(request.range().from())
                         : new Spot.Below(Optional.ofNullable(request.range().to()));
-        RequestTolls.Call toll = tolls.new Call(table, read, request.range().from(), request);
+
         RangeReceiver receiver = new RangeReceiver(table, request, toll, answer);
         RoutedCall<ToRange> call = new RoutedCall<>(core, read, spot, request, receiver);
         if (ask(call, answer)) {
             admit(call, toll, receiver);
+        }
+    }
+
+    /** An empty range needs no partition, but it costs what any page without items costs. */
+    private static void readNothing(RequestTolls.Call toll, Answer<RangeOutcome> answer) {
+        Runnable admitted =
+                () -> {
+                    toll.served(EMPTY_PAGE);
+                    answer.accept(new RangeOutcome.Served(EMPTY_PAGE, Optional.empty()));
+                };
+        if (toll.isLimited()) {
+            toll.admit(admitted, error -> answer.accept(new RangeOutcome.Failed(error)));
+        } else {
+            admitted.run();
         }
     }
 
@@ -464,7 +487,18 @@ final class RequestRun implements OperationContext {
                             key,
                             request,
                             arrival.client(),
-                            reply -> then.accept(noted(toll.noted(table, key, reply))));
+                            new RoutedTransactions.ClientReceiver() {
+                                @Override
+                                public void accept(Reply reply) {
+                                    toll.note(table, key, reply);
+                                    then.accept(noted(reply));
+                                }
+
+                                @Override
+                                public void overCap() {
+                                    toll.overCap(table, key);
+                                }
+                            });
         }
 
         private Reply noted(Reply reply) {
@@ -555,6 +589,11 @@ final class RequestRun implements OperationContext {
         }
 
         @Override
+        public void overCap() {
+            toll.overCap();
+        }
+
+        @Override
         public void gone() {
             toll.failed(Failures.NO_SUCH_TABLE, true);
             RequestRun.this.gone(table, () -> failed(Failures.NO_SUCH_TABLE, true));
@@ -616,6 +655,11 @@ final class RequestRun implements OperationContext {
             toll.failed(error, nothingDone);
             noteFailure(error, nothingDone);
             answer.accept(new RangeOutcome.Failed(error));
+        }
+
+        @Override
+        public void overCap() {
+            toll.overCap();
         }
 
         @Override

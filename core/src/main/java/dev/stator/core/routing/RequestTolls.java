@@ -2,6 +2,7 @@ package dev.stator.core.routing;
 
 import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.metering.Charge;
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
@@ -67,6 +68,9 @@ final class RequestTolls {
         private final PlacementKey key;
         private final PartitionRequest<?> request;
 
+        /** What the page of a range has cost before this call; null for an item. */
+        private @Nullable PageCharge before;
+
         /** Null where the table is not throttled. */
         private @Nullable Toll toll;
 
@@ -79,6 +83,15 @@ final class RequestTolls {
             this.owner = owner;
             this.key = key;
             this.request = request;
+        }
+
+        Call(
+                TableDescriptor table,
+                TableId owner,
+                PartitionRequest.Range range,
+                PageCharge before) {
+            this(table, owner, range.range().from(), range);
+            this.before = before;
         }
 
         /** Returns whether the call must be {@linkplain #admit admitted} before it is sent. */
@@ -116,7 +129,10 @@ final class RequestTolls {
             if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
                 return throttled(table, owner, key, Charge.least(request), Limit.KEY_RANGE);
             }
-            Charge charge = Charge.of(request, response);
+            Charge charge =
+                    before != null && response instanceof PartitionResponse.Page page
+                            ? before.increaseBy(page)
+                            : Charge.of(request, response);
             core.meter().consumed(table, owner, key, charge);
             if (toll != null && charge.isFree()) {
                 toll.refund();
@@ -125,6 +141,11 @@ final class RequestTolls {
                 toll.settle();
             }
             return null;
+        }
+
+        /** Counts the call as one that the partition would have throttled. */
+        void overCap() {
+            core.meter().throttled(table, owner, key, Charge.least(request), Limit.KEY_RANGE);
         }
 
         void failed(ApiError error, boolean nothingDone) {

@@ -9,6 +9,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
@@ -40,6 +41,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /** What comes of a call; told once. */
     interface Receiver<R extends PartitionResponse.Served> {
         void served(R response, PartitionRoute route);
+
+        /** Precedes the answer of a partition whose cap is only reported, and was exceeded. */
+        default void overCap() {}
 
         /**
          * @param nothingDone false where a write may have taken place all the same
@@ -94,18 +98,6 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private boolean isWrite() {
         return request instanceof PartitionRequest.Write
                 || request instanceof PartitionRequest.Prepare;
-    }
-
-    private boolean needsLeader() {
-        return switch (request) {
-            case PartitionRequest.OnItem<?> _,
-                    PartitionRequest.ReadVersion _,
-                    PartitionRequest.ReadChanges _,
-                    PartitionRequest.FindKeptChanges _ ->
-                    true;
-            case PartitionRequest.Get get -> get.consistent();
-            case PartitionRequest.Range range -> range.consistent();
-        };
     }
 
     /** Starts a call whose client waits until the deadline. */
@@ -205,7 +197,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private List<NodeId> candidates(PartitionRoute current) {
         List<NodeId> candidates = new ArrayList<>(current.members().size() + 1);
-        if (needsLeader() || core.allNodesAreNear()) {
+        if (request.needsLeader() || core.allNodesAreNear()) {
             current.leader().ifPresent(candidates::add);
             for (Member member : current.members()) {
                 if (member.role() == Member.Role.STORAGE) {
@@ -229,6 +221,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         }
         switch (response) {
             case PartitionResponse.Served served -> served(served, current);
+            case PartitionResponse.OverCap over -> servedOverCap(over, current);
             case PartitionResponse.Overloaded _ -> fail(Overload.NODE.error(), true);
             case PartitionResponse.Indeterminate _ -> outcomeUnknown(current);
             case PartitionResponse.NotLeader(Optional<NodeId> leader) ->
@@ -257,6 +250,16 @@ final class RoutedCall<R extends PartitionResponse.Served>
         } else {
             receiver.failed(Failures.INTERNAL, false);
         }
+    }
+
+    private void servedOverCap(PartitionResponse.OverCap over, PartitionRoute current) {
+        if (over.debtMillis() > 0) {
+            Access access = isWrite() ? Access.WRITE : Access.READ;
+            core.capped().note(current.group(), access, over.debtMillis(), core.nowNanos());
+        } else {
+            receiver.overCap();
+        }
+        served(over.answer(), current);
     }
 
     private void moved(PartitionRoute current, PartitionResponse.Moved moved) {
@@ -332,6 +335,8 @@ final class RoutedCall<R extends PartitionResponse.Served>
             core.storageHealth().answered(from);
             if (response instanceof PartitionResponse.Served served) {
                 served(served, askedBy);
+            } else if (response instanceof PartitionResponse.OverCap over) {
+                servedOverCap(over, askedBy);
             } else if (response instanceof PartitionResponse.Overloaded) {
                 fail(Overload.NODE.error(), true);
             }

@@ -60,14 +60,26 @@ final class RoutedTransactions implements TransactionPort {
         start(table, new Spot.At(key), request, (reply, _) -> then.accept(reply));
     }
 
+    /** Takes the reply to a call for a client. */
+    interface ClientReceiver extends Consumer<Reply> {
+        /** See {@link RoutedCall.Receiver#overCap}. */
+        default void overCap() {}
+    }
+
     /** Makes a call that is of no use once the client's deadline has passed. */
     <R extends PartitionResponse.Served> void callForClient(
             TableId table,
             PlacementKey key,
             PartitionRequest<R> request,
             WaitingClient client,
-            Consumer<Reply> then) {
-        Receiver<R> receiver = new Receiver<>((reply, _) -> then.accept(reply));
+            ClientReceiver then) {
+        Receiver<R> receiver =
+                new Receiver<>((reply, _) -> then.accept(reply)) {
+                    @Override
+                    public void overCap() {
+                        then.overCap();
+                    }
+                };
         RoutedCall<R> call = new RoutedCall<>(core, table, new Spot.At(key), request, receiver);
         receiver.expiry.call = call;
         call.startForClient(client);
@@ -133,8 +145,7 @@ final class RoutedTransactions implements TransactionPort {
         core.agenda().after(deadlineNanos, call::expire);
     }
 
-    private final class Receiver<R extends PartitionResponse.Served>
-            implements RoutedCall.Receiver<R> {
+    private class Receiver<R extends PartitionResponse.Served> implements RoutedCall.Receiver<R> {
         private final BiConsumer<Reply, Optional<PartitionRoute>> then;
         private final Expiry expiry = new Expiry();
 

@@ -28,6 +28,7 @@ final class RouterCore {
     private Set<NodeId> storageNodeIds;
     private final Deque<Envelope> unsent = new ArrayDeque<>();
     private final Agenda agenda = new Agenda();
+    private final CappedPartitions capped = new CappedPartitions();
     private final Backoff backoff;
     private final Admission admission;
     private final Meter meter = new Meter();
@@ -98,6 +99,10 @@ final class RouterCore {
 
     Throttling throttling() {
         return place.throttling().get();
+    }
+
+    CappedPartitions capped() {
+        return capped;
     }
 
     Agenda agenda() {

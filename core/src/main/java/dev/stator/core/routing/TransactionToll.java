@@ -8,6 +8,7 @@ import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteOutcome.Answer;
 import dev.stator.core.transactions.WriteTransaction;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.capacity.WriteKind;
 import dev.stator.model.error.ApiError;
@@ -15,6 +16,7 @@ import dev.stator.model.error.ThrottlingReason.Limit;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +85,10 @@ final class TransactionToll {
      * @param refused gets the error of each action whose table lacks tokens, in their order
      */
     void admit(Runnable admitted, Consumer<List<Optional<ApiError>>> refused) {
+        if (meetsCap()) {
+            refused.accept(errors());
+            return;
+        }
         toll.admit(
                 admitted,
                 part -> {
@@ -96,6 +102,32 @@ final class TransactionToll {
                         refused.accept(errors());
                     }
                 });
+    }
+
+    /** Throttles the actions whose partitions are in debt, and returns whether there are any. */
+    private boolean meetsCap() {
+        if (core.throttling().mode() != ThrottlingMode.PROVISIONED) {
+            return false;
+        }
+        boolean meets = false;
+        for (Action action : actions.values()) {
+            Optional<GroupId> group = core.directory().cachedGroup(action.table.id(), action.key);
+            if (group.isPresent()
+                    && core.capped()
+                            .isInDebt(group.get(), action.least.access(), core.nowNanos())) {
+                action.throttled = throttled(action, action.table.id(), Limit.KEY_RANGE);
+                meets = true;
+            }
+        }
+        return meets;
+    }
+
+    /** Counts an action as one that its partition would have throttled. */
+    void overCap(TableId table, PlacementKey key) {
+        Action action = actions.get(new Spot(table, key));
+        if (action != null) {
+            core.meter().throttled(action.table, table, key, action.least, Limit.KEY_RANGE);
+        }
     }
 
     private ApiError throttled(Action action, TableId limited, Limit limit) {
@@ -117,25 +149,19 @@ final class TransactionToll {
                         .toList());
     }
 
-    /** Notes the reply for an action. A partition's throttling gets the client's error. */
-    Reply noted(TableId table, PlacementKey key, Reply reply) {
+    /** Notes the reply for an action. */
+    void note(TableId table, PlacementKey key, Reply reply) {
         Action action = actions.get(new Spot(table, key));
         if (reply instanceof Reply.Failed failed && failed.error().equals(Overload.NODE.error())) {
             toll.crowded();
         }
         if (action == null || !(reply instanceof Reply.Served(var response))) {
-            return reply;
-        }
-        if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
-            ApiError error = throttled(action, table, Limit.KEY_RANGE);
-            action.throttled = error;
-            return new Reply.Served(new PartitionResponse.Refused(error, 0));
+            return;
         }
         action.charge =
                 response instanceof PartitionResponse.GotVersion got
                         ? Charge.ofRead(got.sizeBytes(), ReadKind.TRANSACTIONAL)
                         : Charge.ofWrite(response, WriteKind.TRANSACTIONAL);
-        return reply;
     }
 
     /** Settles the toll, and returns the outcome for the operation. */
@@ -154,9 +180,7 @@ final class TransactionToll {
     /** Settles the toll, and returns the outcome for the operation. */
     ReadOutcome ended(ReadOutcome outcome) {
         settle();
-        boolean isThrottled =
-                actions.values().stream().anyMatch(action -> action.throttled != null);
-        return isThrottled ? new ReadOutcome.Throttled(errors()) : outcome;
+        return outcome;
     }
 
     private void settle() {

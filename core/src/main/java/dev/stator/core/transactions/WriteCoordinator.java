@@ -6,11 +6,11 @@ import dev.stator.core.transactions.TransactionLedger.Result;
 import dev.stator.core.transactions.TransactionPort.Reply;
 import dev.stator.core.transactions.WriteOutcome.Answer;
 import dev.stator.core.transactions.WriteOutcome.Sizes;
-import dev.stator.core.transactions.WriteOutcome.Written;
 import dev.stator.core.transactions.WriteTransaction.Token;
 import dev.stator.core.transactions.WriteTransaction.Write;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
+import dev.stator.core.wire.PartitionResponse.Written;
 import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiError;
@@ -244,14 +244,8 @@ final class WriteCoordinator {
         List<Written> writes = new ArrayList<>();
         for (Reply reply : replies) {
             if (reply instanceof Reply.Served(PartitionResponse.Written written)) {
-                Sizes itsSizes = new Sizes(written.beforeSizeBytes(), written.afterSizeBytes());
-                sizes.add(itsSizes);
-                writes.add(
-                        new Written(
-                                written.before(),
-                                written.after(),
-                                itsSizes,
-                                written.collectionBytes()));
+                sizes.add(new Sizes(written.beforeSizeBytes(), written.afterSizeBytes()));
+                writes.add(written);
             }
         }
         LedgerRecord committed = record().committed(sizes, endMillis());

@@ -1,5 +1,6 @@
 package dev.stator.core.transactions;
 
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Optional;
 /** What became of a {@link WriteTransaction}. */
 public sealed interface WriteOutcome {
     /** All of it was done. One for each write, in their order. */
-    record Committed(List<Written> writes) implements WriteOutcome {
+    record Committed(List<PartitionResponse.Written> writes) implements WriteOutcome {
         public Committed {
             writes = List.copyOf(writes);
         }
@@ -46,15 +47,6 @@ public sealed interface WriteOutcome {
      * checked they are the same.
      */
     record Sizes(int beforeBytes, int afterBytes) {}
-
-    /**
-     * A write that was done; images are given as far as they were asked for and exist.
-     *
-     * @param collectionBytes the size of the item collection then, where the table has local
-     *     secondary indexes; else zero
-     */
-    record Written(
-            Optional<Item> before, Optional<Item> after, Sizes sizes, long collectionBytes) {}
 
     /** What one item had to say. */
     sealed interface Answer {

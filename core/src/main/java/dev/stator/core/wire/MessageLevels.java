@@ -142,6 +142,7 @@ final class MessageLevels {
                     NODES_JOIN;
             case PartitionResponse.Moved _ -> SPLITS;
             case PartitionResponse.Overloaded _ -> DEADLINES;
+            case PartitionResponse.OverCap _ -> FeatureLevel.THROTTLING;
         };
     }
 

@@ -6,6 +6,7 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.ItemCodec;
+import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.TableId;
 import java.util.Optional;
 
@@ -49,6 +50,7 @@ final class PartitionCodec {
     private static final int MOVED = 17;
     private static final int OVERLOADED = 30;
     private static final int WRITTEN_WITH_INDEXES = 31;
+    private static final int OVER_CAP = 32;
 
     private PartitionCodec() {}
 
@@ -300,6 +302,11 @@ final class PartitionCodec {
             }
             case PartitionResponse.StreamShardEnded() -> writer.writeByte(STREAM_SHARD_ENDED);
             case PartitionResponse.Moved moved -> write(writer, moved);
+            case PartitionResponse.OverCap(var answer, int debtMillis) -> {
+                writer.writeByte(OVER_CAP);
+                write(writer, answer);
+                writer.writeVarint(debtMillis);
+            }
         }
     }
 
@@ -362,6 +369,16 @@ final class PartitionCodec {
 
     static PartitionResponse readResponse(BinaryReader reader) {
         int kind = reader.readByte();
+        if (kind != OVER_CAP) {
+            return readResponse(kind, reader);
+        }
+        if (readResponse(reader.readByte(), reader) instanceof PartitionResponse.Served answer) {
+            return new PartitionResponse.OverCap(answer, reader.readVarint32());
+        }
+        throw new MalformedEncodingException("a call beyond the cap that was not served");
+    }
+
+    private static PartitionResponse readResponse(int kind, BinaryReader reader) {
         return switch (kind) {
             case WRITTEN -> readWritten(reader);
             case WRITTEN_WITH_INDEXES ->

@@ -27,6 +27,15 @@ import java.util.Optional;
 public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
     Class<R> answerType();
 
+    /** Returns whether only the leader's replica can serve the request. */
+    default boolean needsLeader() {
+        return switch (this) {
+            case OnItem<?> _, ReadVersion _, ReadChanges _, FindKeptChanges _ -> true;
+            case Get get -> get.consistent();
+            case Range range -> range.consistent();
+        };
+    }
+
     /**
      * Concerns one item and is evaluated on its newest image, strictly one after the other. Goes to
      * the leader.

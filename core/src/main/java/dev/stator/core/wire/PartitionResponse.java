@@ -252,6 +252,14 @@ public sealed interface PartitionResponse {
      */
     record Overloaded() implements PartitionResponse {}
 
+    /**
+     * The replica has served a client's call beyond its cap.
+     *
+     * @param debtMillis for how long the router is to begin no transaction on this partition; zero
+     *     if the cap is only reported
+     */
+    record OverCap(Served answer, int debtMillis) implements PartitionResponse {}
+
     /** The write was proposed and it is not known whether it will be committed. */
     record Indeterminate() implements PartitionResponse {}
 }

@@ -2,9 +2,11 @@ package dev.stator.core.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.operations.tables.TableChanges;
@@ -276,6 +278,12 @@ final class FakeCluster {
             return Quotas.DEFAULT;
         }
 
+        /** The partitions of this cluster know no global indexes. */
+        @Override
+        public boolean leadersCountIndexes() {
+            return false;
+        }
+
         @Override
         public String operationName() {
             return operationName;
@@ -356,7 +364,13 @@ final class FakeCluster {
                 TableDescriptor table,
                 TableId read,
                 PartitionRequest.Range request,
+                PageCharge before,
                 Consumer<RangeOutcome> then) {
+            if (request.range().isEmpty()) {
+                var page = new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
+                questions.add(() -> then.accept(new RangeOutcome.Served(page, Optional.empty())));
+                return;
+            }
             begin();
             questions.add(() -> {
                 callsUnderWay--;

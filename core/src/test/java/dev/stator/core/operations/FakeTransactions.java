@@ -54,7 +54,7 @@ final class FakeTransactions {
         if (!answers.stream().allMatch(answer -> answer instanceof Answer.Fine)) {
             return new WriteOutcome.Canceled(answers);
         }
-        List<WriteOutcome.Written> written = new ArrayList<>();
+        List<PartitionResponse.Written> written = new ArrayList<>();
         for (WriteTransaction.Write write : transaction.writes()) {
             written.add(carryOut(write, partitions));
         }
@@ -63,7 +63,12 @@ final class FakeTransactions {
                         name,
                         new Done(
                                 transaction.writes(),
-                                written.stream().map(WriteOutcome.Written::sizes).toList())));
+                                written.stream()
+                                        .map(each ->
+                                                new WriteOutcome.Sizes(
+                                                        each.beforeSizeBytes(),
+                                                        each.afterSizeBytes()))
+                                        .toList())));
         return new WriteOutcome.Committed(written);
     }
 
@@ -91,12 +96,11 @@ final class FakeTransactions {
         return (PartitionResponse.Got) partitions.call(write.table().name(), write.key(), get);
     }
 
-    private static WriteOutcome.Written carryOut(
+    private static PartitionResponse.Written carryOut(
             WriteTransaction.Write write, Partitions partitions) {
         if (write.change().isEmpty()) {
             int bytes = get(write, partitions).sizeBytes();
-            return new WriteOutcome.Written(
-                    Optional.empty(), Optional.empty(), new WriteOutcome.Sizes(bytes, bytes), 0);
+            return new PartitionResponse.Written(Optional.empty(), Optional.empty(), bytes, bytes);
         }
         PartitionRequest.Write request =
                 new PartitionRequest.Write(
@@ -106,14 +110,8 @@ final class FakeTransactions {
                         write.images(),
                         write.images(),
                         false);
-        PartitionResponse.Written written =
-                (PartitionResponse.Written)
-                        partitions.call(write.table().name(), write.key(), request);
-        return new WriteOutcome.Written(
-                written.before(),
-                written.after(),
-                new WriteOutcome.Sizes(written.beforeSizeBytes(), written.afterSizeBytes()),
-                written.collectionBytes());
+        return (PartitionResponse.Written)
+                partitions.call(write.table().name(), write.key(), request);
     }
 
     ReadOutcome read(ReadTransaction transaction, Partitions partitions) {

@@ -280,6 +280,7 @@ final class HistoryChecker {
             case Indeterminate ignored -> 0;
             case PartitionResponse.Conflict _,
                     PartitionResponse.Overloaded _,
+                    PartitionResponse.OverCap _,
                     PartitionResponse.Finished _,
                     PartitionResponse.ChangesRead _,
                     PartitionResponse.KeptChanges _,

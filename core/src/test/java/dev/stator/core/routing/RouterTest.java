@@ -9,6 +9,7 @@ import static dev.stator.core.metadata.SampleTables.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
@@ -105,6 +106,7 @@ class RouterTest extends RouterFixture {
                                 table,
                                 table.id(),
                                 scan(rest, forward),
+                                PageCharge.begin(table, false),
                                 outcome -> next(context, rest, outcome));
                     }
 

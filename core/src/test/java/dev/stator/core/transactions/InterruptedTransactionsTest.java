@@ -250,12 +250,17 @@ class InterruptedTransactionsTest {
         var again = ask(other, transaction);
         passSeconds(1);
         var written = ((WriteOutcome.Committed) first.getFirst()).writes();
-        assertThat(written.get(0).sizes().beforeBytes()).isZero();
-        assertThat(written.get(1).sizes().afterBytes()).isZero();
+        assertThat(written.get(0).beforeSizeBytes()).isZero();
+        assertThat(written.get(1).afterSizeBytes()).isZero();
         assertThat(again)
                 .containsExactly(
                         new WriteOutcome.Repeated(
-                                written.stream().map(WriteOutcome.Written::sizes).toList()));
+                                written.stream()
+                                        .map(each ->
+                                                new WriteOutcome.Sizes(
+                                                        each.beforeSizeBytes(),
+                                                        each.afterSizeBytes()))
+                                        .toList()));
     }
 
     // ---- Others

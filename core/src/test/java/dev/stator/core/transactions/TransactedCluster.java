@@ -440,6 +440,7 @@ final class TransactedCluster {
                         PartitionResponse.NotHere _,
                         PartitionResponse.Moved _,
                         PartitionResponse.Overloaded _,
+                        PartitionResponse.OverCap _,
                         PartitionResponse.Unavailable _ ->
                         again();
             }

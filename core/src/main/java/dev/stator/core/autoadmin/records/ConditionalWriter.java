@@ -104,6 +104,8 @@ final class ConditionalWriter {
                         then.accept(Commit.CONFLICT);
                     }
                 }
+                case PartitionResponse.OverCap _ ->
+                        throw new IllegalStateException("the system group has no cap");
                 case PartitionResponse.Indeterminate _ -> {
                     doubtful = true;
                     if (once) {

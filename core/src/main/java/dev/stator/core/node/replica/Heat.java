@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>In the window after a hot one it keeps a uniform sample of the keys. The key that halves this
  * sample is tested on the sample of the next window, because a split helps only if later requests
  * go to both parts. A partition that is not hot keeps no sample.
+ *
+ * <p>Where caps are enforced, a replica is also hot if the units that are offered to it come near a
+ * cap. The count of its requests would not show that: with items of 2 KB it is half of the units.
  */
 final class Heat {
     static final int SAMPLE_KEYS = 128;
@@ -25,10 +28,18 @@ final class Heat {
     /** The cooler part must get at least one in this many requests. */
     private static final int SMALLER_PART = 6;
 
+    /** Clients that back off keep a throttled replica just below its cap. */
+    private static final double HOT_SHARE_OF_CAP = 0.8;
+
     private final ReplicaDescriptor partition;
     private long beganNanos;
     private long reads;
     private long writes;
+
+    /** The offered units, as the seconds that the caps need for them. */
+    private double readCapSeconds;
+
+    private double writeCapSeconds;
     private @Nullable List<PlacementKey> sample;
     private long offered;
 
@@ -51,13 +62,22 @@ final class Heat {
         List<PlacementKey> keys = sample;
         if (keys != null) {
             for (int i = isWrite ? Finding.WRITE_WEIGHT : 1; i > 0; i--) {
-                offer(keys, key);
+                sample(keys, key);
             }
         }
     }
 
+    /** Counts the units of a call that was served or throttled, in seconds of its cap. */
+    void offer(double capSeconds, boolean isWrite) {
+        if (isWrite) {
+            writeCapSeconds += capSeconds;
+        } else {
+            readCapSeconds += capSeconds;
+        }
+    }
+
     /** Samples into a reservoir (Vitter 1985). A hash of the count replaces random numbers. */
-    private void offer(List<PlacementKey> keys, PlacementKey key) {
+    private void sample(List<PlacementKey> keys, PlacementKey key) {
         offered++;
         if (keys.size() < SAMPLE_KEYS) {
             keys.add(key);
@@ -87,7 +107,8 @@ final class Heat {
         double seconds = (nowNanos - beganNanos) / (double) TimeUnit.SECONDS.toNanos(1);
         boolean isHot =
                 (writes + reads / (double) Finding.WRITE_WEIGHT) / seconds
-                        >= limits.writesPerSecond();
+                                >= limits.writesPerSecond()
+                        || Math.max(readCapSeconds, writeCapSeconds) >= HOT_SHARE_OF_CAP * seconds;
         List<PlacementKey> sorted =
                 isHot && sample != null ? sample.stream().sorted().toList() : List.of();
         PlacementKey tried = candidate;
@@ -109,6 +130,8 @@ final class Heat {
         beganNanos = nowNanos;
         reads = 0;
         writes = 0;
+        readCapSeconds = 0;
+        writeCapSeconds = 0;
         offered = 0;
         sample = isHot ? new ArrayList<>(SAMPLE_KEYS) : null;
         return finding;

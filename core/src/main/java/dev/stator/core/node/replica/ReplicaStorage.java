@@ -1,5 +1,6 @@
 package dev.stator.core.node.replica;
 
+import dev.stator.core.admission.Throttling;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.StoreKey;
@@ -24,6 +25,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
@@ -68,6 +70,9 @@ public final class ReplicaStorage implements PartitionHost {
     private boolean isVoid;
 
     private Heat heat;
+
+    /** Null until a call arrives while throttling is on. */
+    private @Nullable ReplicaCaps caps;
 
     private long reportAtNanos;
 
@@ -192,9 +197,27 @@ public final class ReplicaStorage implements PartitionHost {
             shard.send(
                     from,
                     new Message.PartitionAnswer(call.callId(), new PartitionResponse.NotHere()));
-        } else {
-            partition.handle(RemoteCaller.of(from, call, shard.nowNanos()), call.request());
+            return;
         }
+        Throttling throttling = shard.port().throttling();
+        ReplicaCaps.Examined examined =
+                throttling.mode() == ThrottlingMode.OFF
+                        ? null
+                        : caps(throttling).examine(throttling, partition, call, shard.nowNanos());
+        RemoteCaller caller = RemoteCaller.of(from, call, examined, shard.nowNanos());
+        if (examined != null && examined.isThrottled()) {
+            accessed(examined.key(), examined.writes());
+            answer(caller, PartitionResponse.Refused.THROTTLED);
+        } else {
+            partition.handle(caller, call.request());
+        }
+    }
+
+    private ReplicaCaps caps(Throttling throttling) {
+        if (caps == null) {
+            caps = new ReplicaCaps(throttling, shard.nowNanos());
+        }
+        return caps;
     }
 
     /**
@@ -508,7 +531,7 @@ public final class ReplicaStorage implements PartitionHost {
             own.answered(response);
             return;
         }
-        if (!(caller instanceof RemoteCaller(Address address, long callId, var waiter, var _))) {
+        if (!(caller instanceof RemoteCaller remote)) {
             throw new IllegalArgumentException("not a caller of this replica");
         }
         if (response instanceof PartitionResponse.Written
@@ -516,11 +539,16 @@ public final class ReplicaStorage implements PartitionHost {
             replica.indexes().tellProgress();
         }
         PartitionResponse told =
-                !waiter.hasDeadline() && response instanceof PartitionResponse.Written written
+                !remote.waiter().hasDeadline()
+                                && response instanceof PartitionResponse.Written written
                         ? written.withIndexes(List.of())
                         : response;
         shard.calls().countWork(caller.account(), response);
-        shard.send(address, new Message.PartitionAnswer(callId, told));
+        ReplicaCaps.Examined examined = remote.examined();
+        if (examined != null && caps != null) {
+            told = caps.answer(examined, told, heat, shard.nowNanos());
+        }
+        shard.send(remote.address(), new Message.PartitionAnswer(remote.callId(), told));
     }
 
     @Override

@@ -1,117 +1,49 @@
 package dev.stator.core.operations.capacity;
 
+import dev.stator.core.metering.Charge;
 import dev.stator.core.operations.api.Capacity;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.context.TableReference;
-import dev.stator.model.Item;
-import dev.stator.model.capacity.CapacityUnits;
+import dev.stator.core.wire.IndexUnits;
 import dev.stator.model.capacity.ConsumedCapacity;
-import dev.stator.model.capacity.IndexEntry;
 import dev.stator.model.capacity.ReadKind;
-import dev.stator.model.capacity.WriteKind;
-import dev.stator.model.table.IndexEntries;
-import dev.stator.model.table.SecondaryIndex;
-import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.error.ThrottlingReason.Access;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.SequencedMap;
-import org.jspecify.annotations.Nullable;
 
 /** What requests consumed, and how much of it a response says (API reference, ConsumedCapacity). */
 public final class CapacityReport {
     private CapacityReport() {}
 
-    /**
-     * What the write of an item consumed of the table and its indexes.
-     *
-     * @param before null if there was no item
-     * @param after null if there is none any more
-     */
-    public static ConsumedCapacity ofWrite(
-            TableReference reference,
-            TableDescriptor table,
-            Sizes sizes,
-            @Nullable Item before,
-            @Nullable Item after) {
-        return ofIndexes(ofWrite(reference, sizes), table, before, after);
-    }
-
-    /** The same for a write of a transaction: of the table twice as much, of indexes not more. */
-    public static ConsumedCapacity ofTransactedWrite(
-            TableReference reference,
-            TableDescriptor table,
-            Sizes sizes,
-            @Nullable Item before,
-            @Nullable Item after) {
-        return ofIndexes(ofTable(reference, sizes, WriteKind.TRANSACTIONAL), table, before, after);
-    }
-
-    /** What the read of one item, or of none, consumes in a transaction. */
-    public static ConsumedCapacity ofTransactedRead(TableReference reference, int sizeBytes) {
-        return ConsumedCapacity.ofTable(
-                reference.given(),
-                dev.stator.model.capacity.Capacity.read(
-                        CapacityUnits.read(sizeBytes, ReadKind.TRANSACTIONAL)));
-    }
-
-    private static ConsumedCapacity ofIndexes(
-            ConsumedCapacity ofTable,
-            TableDescriptor table,
-            @Nullable Item before,
-            @Nullable Item after) {
-        ConsumedCapacity consumed = ofTable;
-        for (SecondaryIndex.Local index : table.schema().localIndexes()) {
-            OptionalDouble units = indexWrite(table, index, before, after);
-            if (units.isPresent()) {
-                consumed = consumed.plusLocalIndex(index.name(), write(units.getAsDouble()));
+    /** Returns what a charge takes of the table and of each index. */
+    public static ConsumedCapacity of(TableReference reference, Charge charge) {
+        double tableUnits = charge.units();
+        ConsumedCapacity consumed = ConsumedCapacity.none(reference.given());
+        for (IndexUnits index : charge.indexes()) {
+            if (index.isLocal()) {
+                tableUnits -= index.units();
+                consumed = consumed.plusLocalIndex(index.name(), write(index.units()));
+            } else {
+                consumed = consumed.plusGlobalIndex(index.name(), write(index.units()));
             }
         }
-        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
-            OptionalDouble units = indexWrite(table, index, before, after);
-            if (units.isPresent()) {
-                consumed = consumed.plusGlobalIndex(index.name(), write(units.getAsDouble()));
-            }
-        }
-        return consumed;
+        return consumed.plusTable(
+                charge.access() == Access.WRITE
+                        ? write(tableUnits)
+                        : dev.stator.model.capacity.Capacity.read(tableUnits));
     }
 
-    /** The sizes of an item before and after a write, zero where there was none. */
-    public record Sizes(int beforeBytes, int afterBytes) {}
-
-    /** What a write consumed of the table alone. */
-    public static ConsumedCapacity ofWrite(TableReference reference, Sizes sizes) {
-        return ofTable(reference, sizes, WriteKind.STANDARD);
-    }
-
-    private static ConsumedCapacity ofTable(TableReference reference, Sizes sizes, WriteKind kind) {
-        return ConsumedCapacity.ofTable(
-                reference.given(),
-                write(CapacityUnits.write(sizes.beforeBytes(), sizes.afterBytes(), kind)));
-    }
-
-    private static OptionalDouble indexWrite(
-            TableDescriptor table,
-            SecondaryIndex index,
-            @Nullable Item before,
-            @Nullable Item after) {
-        IndexEntries entries = new IndexEntries(table.key(), index);
-        return CapacityUnits.indexWrite(entry(entries, before), entry(entries, after));
-    }
-
-    private static @Nullable IndexEntry entry(IndexEntries entries, @Nullable Item item) {
-        return item == null ? null : entries.of(item).orElse(null);
+    /** Returns what the read of one item, or of none, consumes. */
+    public static ConsumedCapacity ofRead(TableReference reference, int sizeBytes, ReadKind kind) {
+        return of(reference, Charge.ofRead(sizeBytes, kind));
     }
 
     private static dev.stator.model.capacity.Capacity write(double units) {
         return dev.stator.model.capacity.Capacity.write(units);
-    }
-
-    public static boolean hasIndexes(TableDescriptor table) {
-        return !table.schema().localIndexes().isEmpty()
-                || !table.schema().globalIndexes().isEmpty();
     }
 
     /** What a response says; nothing unless it was asked for. */

@@ -1,6 +1,8 @@
 package dev.stator.core.operations.context;
 
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.transactions.ReadOutcome;
@@ -60,6 +62,11 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
+    public boolean leadersCountIndexes() {
+        return batch.leadersCountIndexes();
+    }
+
+    @Override
     public String operationName() {
         return batch.operationName();
     }
@@ -109,8 +116,9 @@ public final class BatchMember implements OperationContext {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range request,
+            PageCharge before,
             Consumer<RangeOutcome> then) {
-        batch.callRange(table, read, request, outcome -> step(() -> then.accept(outcome)));
+        batch.callRange(table, read, request, before, outcome -> step(() -> then.accept(outcome)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.context;
 
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
@@ -35,6 +36,9 @@ public interface OperationContext {
 
     /** The quotas of that account. */
     Quotas quotas();
+
+    /** Whether the answer to a write tells its units in the indexes; not below feature level 9. */
+    boolean leadersCountIndexes();
 
     /** The name of the operation in the API reference. */
     String operationName();
@@ -76,11 +80,13 @@ public interface OperationContext {
      * high end.
      *
      * @param read the table's identity, or that of its index which is read
+     * @param before what the page has cost in earlier partitions
      */
     void callRange(
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range request,
+            PageCharge before,
             Consumer<RangeOutcome> then);
 
     /**

@@ -16,6 +16,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
 import dev.stator.model.capacity.ConsumedCapacity;
+import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -190,10 +191,10 @@ public final class BatchGetItemOperation {
         read.item = item;
         read.ofTable.consumed =
                 read.ofTable.consumed.plus(
-                        GetItemOperation.ofRead(
+                        CapacityReport.ofRead(
                                 read.ofTable.reference,
                                 sizeBytes,
-                                read.ofTable.asked.consistentRead()));
+                                ReadKind.of(read.ofTable.asked.consistentRead())));
     }
 
     private void failed(ApiError error) {

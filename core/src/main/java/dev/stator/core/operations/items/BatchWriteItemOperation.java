@@ -1,13 +1,14 @@
 package dev.stator.core.operations.items;
 
+import dev.stator.core.metering.Charge;
 import dev.stator.core.operations.api.BatchWriteItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
 import dev.stator.core.operations.api.ItemCollectionMetrics;
-import dev.stator.core.operations.api.ReturnConsumedCapacity;
 import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.api.WriteRequest;
 import dev.stator.core.operations.capacity.CapacityReport;
 import dev.stator.core.operations.capacity.CollectionMetrics;
+import dev.stator.core.operations.capacity.WriteCost;
 import dev.stator.core.operations.context.FanOut;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
@@ -21,6 +22,7 @@ import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.capacity.ConsumedCapacity;
+import dev.stator.model.capacity.WriteKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -181,9 +183,7 @@ public final class BatchWriteItemOperation {
 
     private void write(int index, Runnable whenDone) {
         Write write = writes.get(index);
-        boolean reportsIndexes =
-                request.returnConsumedCapacity() != ReturnConsumedCapacity.NONE
-                        && CapacityReport.hasIndexes(write.table);
+        WriteCost cost = WriteCost.of(context, write.table, request.returnConsumedCapacity());
         Change change =
                 switch (write.asked) {
                     case WriteRequest.Put(Item item) -> new Change.Put(item);
@@ -193,11 +193,15 @@ public final class BatchWriteItemOperation {
                 write.table,
                 write.key,
                 new PartitionRequest.Write(
-                        write.key, change, Optional.empty(), reportsIndexes, false, false),
+                        write.key, change, Optional.empty(), cost.needsImages(), false, false),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(PartitionResponse.Written written) ->
-                                written(write, written);
+                                written(
+                                        write,
+                                        written,
+                                        cost.charge(
+                                                Optional.of(change), written, WriteKind.STANDARD));
                         case Outcome.Served(
                                         PartitionResponse.Refused(ApiError error, int ignored)) ->
                                 refused(error);
@@ -217,25 +221,13 @@ public final class BatchWriteItemOperation {
                 });
     }
 
-    private void written(Write write, PartitionResponse.Written written) {
+    private void written(Write write, PartitionResponse.Written written, Charge charge) {
         write.processed = true;
         if (!write.table.schema().localIndexes().isEmpty()) {
             collectionBytes.put(collectionOf(write), written.collectionBytes());
         }
-        CapacityReport.Sizes sizes =
-                new CapacityReport.Sizes(written.beforeSizeBytes(), written.afterSizeBytes());
-        Item after = write.asked instanceof WriteRequest.Put(Item item) ? item : null;
         OfTable ofTable = write.ofTable;
-        ofTable.consumed =
-                ofTable.consumed.plus(
-                        request.returnConsumedCapacity() == ReturnConsumedCapacity.NONE
-                                ? CapacityReport.ofWrite(ofTable.reference, sizes)
-                                : CapacityReport.ofWrite(
-                                        ofTable.reference,
-                                        write.table,
-                                        sizes,
-                                        written.before().orElse(null),
-                                        after));
+        ofTable.consumed = ofTable.consumed.plus(CapacityReport.of(ofTable.reference, charge));
     }
 
     /** A write that was refused for the load may succeed later, so it counts as unprocessed. */

@@ -12,9 +12,6 @@ import dev.stator.core.operations.expressions.ScalarKeys;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
-import dev.stator.model.capacity.Capacity;
-import dev.stator.model.capacity.CapacityUnits;
-import dev.stator.model.capacity.ConsumedCapacity;
 import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.expression.Projection;
@@ -73,14 +70,9 @@ public final class GetItemOperation {
                         item,
                         CapacityReport.of(
                                 request.returnConsumedCapacity(),
-                                ofRead(reference, sizeBytes, request.consistentRead()))));
-    }
-
-    /** What the read of one item, or of none, consumes. */
-    public static ConsumedCapacity ofRead(
-            TableReference reference, int sizeBytes, boolean consistentRead) {
-        ReadKind kind = consistentRead ? ReadKind.STRONG : ReadKind.EVENTUAL;
-        return ConsumedCapacity.ofTable(
-                reference.given(), Capacity.read(CapacityUnits.read(sizeBytes, kind)));
+                                CapacityReport.ofRead(
+                                        reference,
+                                        sizeBytes,
+                                        ReadKind.of(request.consistentRead())))));
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.items;
 
+import dev.stator.core.metering.Charge;
 import dev.stator.core.operations.api.ConsumedCapacity;
 import dev.stator.core.operations.api.ItemCollectionMetrics;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
@@ -9,6 +10,7 @@ import dev.stator.core.operations.api.ReturnValuesOnConditionCheckFailure;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.operations.capacity.CapacityReport;
 import dev.stator.core.operations.capacity.CollectionMetrics;
+import dev.stator.core.operations.capacity.WriteCost;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.Outcome;
 import dev.stator.core.operations.context.Refusal;
@@ -17,6 +19,7 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
+import dev.stator.model.capacity.WriteKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
@@ -32,6 +35,7 @@ public final class ItemWrite {
     private final TableReference reference;
     private final TableDescriptor table;
     private final WriteReturns returns;
+    private final WriteCost cost;
     private Function<Optional<Item>, ApiError> whenConditionFails = Refusal::conditionFailed;
 
     public ItemWrite(
@@ -43,6 +47,7 @@ public final class ItemWrite {
         this.reference = reference;
         this.table = table;
         this.returns = returns;
+        this.cost = WriteCost.of(context, table, returns.consumedCapacity());
     }
 
     /** Makes a failed condition another error than that of a failed condition. */
@@ -121,23 +126,17 @@ public final class ItemWrite {
                 });
     }
 
-    /** To know what a write costs in the indexes, both images are needed. */
-    private boolean reportsIndexes() {
-        return returns.consumedCapacity() != ReturnConsumedCapacity.NONE
-                && CapacityReport.hasIndexes(table);
-    }
-
     private boolean wantsBefore() {
         return returns.values() == ReturnValue.ALL_OLD
                 || returns.values() == ReturnValue.UPDATED_OLD
-                || reportsIndexes();
+                || cost.needsImages();
     }
 
     private boolean wantsAfter(Change change) {
         return change instanceof Change.Update
                 && (returns.values() == ReturnValue.ALL_NEW
                         || returns.values() == ReturnValue.UPDATED_NEW
-                        || reportsIndexes());
+                        || cost.needsImages());
     }
 
     private void accept(
@@ -171,24 +170,7 @@ public final class ItemWrite {
         if (returns.consumedCapacity() == ReturnConsumedCapacity.NONE) {
             return Optional.empty();
         }
-        CapacityReport.Sizes sizes =
-                new CapacityReport.Sizes(written.beforeSizeBytes(), written.afterSizeBytes());
-        return CapacityReport.of(
-                returns.consumedCapacity(),
-                CapacityReport.ofWrite(
-                        reference,
-                        table,
-                        sizes,
-                        written.before().orElse(null),
-                        imageAfter(change, written).orElse(null)));
-    }
-
-    private static Optional<Item> imageAfter(Change change, PartitionResponse.Written written) {
-        return switch (change) {
-            case Change.Put(Item item) -> Optional.of(item);
-            case Change.Load(Item item) -> Optional.of(item);
-            case Change.Update ignored -> written.after();
-            case Change.Delete ignored -> Optional.empty();
-        };
+        Charge charge = cost.charge(Optional.of(change), written, WriteKind.STANDARD);
+        return CapacityReport.of(returns.consumedCapacity(), CapacityReport.of(reference, charge));
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.queries;
 
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.Select;
 import dev.stator.core.operations.context.OperationContext;
@@ -10,7 +11,6 @@ import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.model.Item;
 import dev.stator.model.capacity.Capacity;
 import dev.stator.model.capacity.ConsumedCapacity;
-import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.expression.Condition;
 import dev.stator.model.expression.DocumentPath;
 import dev.stator.model.expression.Projection;
@@ -31,6 +31,7 @@ public final class RangeAnswer {
     private final Optional<Condition> filter;
     private final Optional<Projection> projection;
     private final boolean filtersItems;
+    private PageCharge charge;
 
     public RangeAnswer(
             OperationContext context,
@@ -45,6 +46,13 @@ public final class RangeAnswer {
         filter = expressions.filter();
         projection = expressions.projection();
         filtersItems = expressions.filtersItems();
+        charge = PageCharge.begin(target.table(), read.consistentRead());
+    }
+
+    /** Makes a page without items cost nothing. */
+    public RangeAnswer freeIfEmpty() {
+        charge = charge.freeIfEmpty();
+        return this;
     }
 
     /**
@@ -77,7 +85,12 @@ public final class RangeAnswer {
                         target.startKeyNames(),
                         localIndex());
         TablePage.read(
-                context, target.table(), target.routedId(), how, page -> then.accept(result(page)));
+                context,
+                target.table(),
+                target.routedId(),
+                how,
+                charge,
+                page -> then.accept(result(page)));
     }
 
     private Optional<LocalIndexRead> localIndex() {
@@ -135,15 +148,14 @@ public final class RangeAnswer {
     }
 
     private ConsumedCapacity consumed(ReadPage page) {
-        ReadKind kind = read.consistentRead() ? ReadKind.STRONG : ReadKind.EVENTUAL;
-        Capacity units = Capacity.read(page.blocks() * kind.unitsPerBlock());
+        Capacity units = Capacity.read(page.charge().ofRange().units());
         ConsumedCapacity none = ConsumedCapacity.none(reference.given());
         if (target.index().isEmpty()) {
             return none.plusTable(units);
         }
         return switch (target.index().get()) {
             case SecondaryIndex.Local index ->
-                    none.plusTable(Capacity.read(page.fetched().units() * kind.unitsPerBlock()))
+                    none.plusTable(Capacity.read(page.charge().ofFetches().units()))
                             .plusLocalIndex(index.name(), units);
             case SecondaryIndex.Global index -> none.plusGlobalIndex(index.name(), units);
         };

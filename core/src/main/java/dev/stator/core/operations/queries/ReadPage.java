@@ -1,6 +1,6 @@
 package dev.stator.core.operations.queries;
 
-import dev.stator.core.wire.PartitionResponse.Fetched;
+import dev.stator.core.metering.PageCharge;
 import dev.stator.model.Item;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +12,7 @@ import java.util.Optional;
  * @param count how many passed the filter
  * @param evaluatedCount how many were read
  * @param evaluatedBytes their sizes, before filter and projection
- * @param blocks what they are charged as, partition by partition
- * @param fetched items of the table that were read for the entries of a local index
+ * @param charge what they cost
  * @param lastKey where the next page begins; absent where the range has been read to its end
  */
 public record ReadPage(
@@ -21,6 +20,5 @@ public record ReadPage(
         int count,
         int evaluatedCount,
         long evaluatedBytes,
-        long blocks,
-        Fetched fetched,
+        PageCharge charge,
         Optional<Item> lastKey) {}

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.queries;
 
+import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.operations.context.OperationContext.RangeOutcome;
 import dev.stator.core.wire.PartitionRequest;
@@ -7,7 +8,6 @@ import dev.stator.core.wire.PartitionRequest.PageBounds;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.PartitionResponse.Fetched;
 import dev.stator.model.Item;
-import dev.stator.model.capacity.CapacityUnits;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -39,7 +39,7 @@ public final class TablePage {
     private int count;
     private int evaluatedCount;
     private long evaluatedBytes;
-    private long blocks;
+    private PageCharge charge;
     private Fetched fetched = Fetched.NONE;
 
     private TablePage(
@@ -47,7 +47,9 @@ public final class TablePage {
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range whole,
+            PageCharge charge,
             Consumer<ReadPage> then) {
+        this.charge = charge;
         this.context = context;
         this.table = table;
         this.read = read;
@@ -59,19 +61,16 @@ public final class TablePage {
      * Reads a page; errors end the operation.
      *
      * @param read the table's identity, or that of its global index which is read
+     * @param charge of a page that has read nothing yet
      */
     public static void read(
             OperationContext context,
             TableDescriptor table,
             TableId read,
             PartitionRequest.Range range,
+            PageCharge charge,
             Consumer<ReadPage> then) {
-        TablePage page = new TablePage(context, table, read, range, then);
-        if (range.range().isEmpty()) {
-            page.finish(Optional.empty());
-        } else {
-            page.read(range.range());
-        }
+        new TablePage(context, table, read, range, charge, then).read(range.range());
     }
 
     private void read(KeyRange rest) {
@@ -85,6 +84,7 @@ public final class TablePage {
                 table,
                 read,
                 whole.of(rest, left),
+                charge,
                 outcome -> {
                     switch (outcome) {
                         case RangeOutcome.Served(
@@ -102,7 +102,7 @@ public final class TablePage {
         count += page.count();
         evaluatedCount += page.evaluatedCount();
         evaluatedBytes += page.evaluatedBytes();
-        blocks += CapacityUnits.readBlocks(page.evaluatedBytes());
+        charge = charge.plus(page);
         fetched = fetched.plus(page.fetched());
         if (page.lastKey().isPresent() || continueAt.isEmpty()) {
             finish(page.lastKey());
@@ -113,19 +113,6 @@ public final class TablePage {
     }
 
     private void finish(Optional<Item> lastKey) {
-        then.accept(
-                new ReadPage(
-                        items, count, evaluatedCount, evaluatedBytes, charged(), fetched, lastKey));
-    }
-
-    /**
-     * Each partition that was looked into is charged for itself, as it is in the service. There a
-     * provisioned table begins with a single one, and with several here, which must not cost more.
-     */
-    private long charged() {
-        return switch (table.settings().billing().mode()) {
-            case PAY_PER_REQUEST -> Math.max(1, blocks);
-            case PROVISIONED -> CapacityUnits.readBlocks(evaluatedBytes);
-        };
+        then.accept(new ReadPage(items, count, evaluatedCount, evaluatedBytes, charge, lastKey));
     }
 }

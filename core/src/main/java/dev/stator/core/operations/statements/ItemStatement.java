@@ -13,13 +13,13 @@ import dev.stator.core.operations.context.TableLookup;
 import dev.stator.core.operations.context.TableReference;
 import dev.stator.core.operations.expressions.IndexKeyRules;
 import dev.stator.core.operations.expressions.ScalarKeys;
-import dev.stator.core.operations.items.GetItemOperation;
 import dev.stator.core.operations.items.ItemWrite;
 import dev.stator.core.operations.transactions.BoundWrite;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.Item;
+import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.expression.Condition;
@@ -323,10 +323,12 @@ final class ItemStatement {
                                                 item.map(found -> row(read, found)),
                                                 CapacityReport.of(
                                                         manner.returnConsumedCapacity(),
-                                                        GetItemOperation.ofRead(
+                                                        CapacityReport.ofRead(
                                                                 reference,
                                                                 sizeBytes,
-                                                                manner.consistentRead()))));
+                                                                ReadKind.of(
+                                                                        manner
+                                                                                .consistentRead())))));
                         case Outcome.Served(PartitionResponse.Refused(ApiError error, int _)) ->
                                 context.fail(error);
                         case Outcome.Failed(ApiError error, boolean ignored) -> context.fail(error);

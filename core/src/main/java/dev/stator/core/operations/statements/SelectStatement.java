@@ -198,8 +198,13 @@ final class SelectStatement {
             page.limit().ifPresent(limit -> read.limit(limit - evaluated));
             ReadExpressions expressions =
                     new ReadExpressions(where, select.columns().map(Columns::projection), false);
-            new RangeAnswer(context, reference, target, read.build(), expressions)
-                    .read(part.range(), plan.isForward(), result -> add(from, part, result));
+            RangeAnswer answer =
+                    new RangeAnswer(context, reference, target, read.build(), expressions);
+            if (from.lastKey().isPresent() && from.read() + 1 < plan.reads().size()) {
+                // The empty rest of a part costs nothing beside another part.
+                answer = answer.freeIfEmpty();
+            }
+            answer.read(part.range(), plan.isForward(), result -> add(from, part, result));
         }
 
         private boolean isFull() {
@@ -211,12 +216,7 @@ final class SelectStatement {
             ReadPage read = result.page();
             evaluated += read.evaluatedCount();
             evaluatedBytes += read.evaluatedBytes();
-            boolean isLast = from.read() + 1 == plan.reads().size();
-            boolean isEmptyRest = from.lastKey().isPresent() && read.evaluatedCount() == 0;
-            if (isLast || !isEmptyRest) {
-                // What is left of a part, and is nothing, costs nothing beside another part.
-                consumed = consumed.plus(result.consumed());
-            }
+            consumed = consumed.plus(result.consumed());
             for (Item item : read.items()) {
                 items.add(select.columns().map(columns -> columns.of(item)).orElse(item));
             }

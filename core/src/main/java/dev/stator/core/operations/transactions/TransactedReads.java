@@ -8,6 +8,7 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.transactions.ReadOutcome;
 import dev.stator.core.transactions.ReadTransaction;
 import dev.stator.model.Item;
+import dev.stator.model.capacity.ReadKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.model.error.Messages;
@@ -107,7 +108,8 @@ public final class TransactedReads {
             items.add(read.item().filter(item -> !item.isEmpty()));
             bytes += read.sizeBytes();
             consumed.add(
-                    CapacityReport.ofTransactedRead(reads.get(i).reference(), read.sizeBytes()));
+                    CapacityReport.ofRead(
+                            reads.get(i).reference(), read.sizeBytes(), ReadKind.TRANSACTIONAL));
         }
         if (bytes > MAX_BYTES) {
             context.fail(new ApiError.Validation(Messages.TRANSACTED_READS_TOO_LARGE));

@@ -1,5 +1,6 @@
 package dev.stator.core.operations.transactions;
 
+import dev.stator.core.metering.Charge;
 import dev.stator.core.operations.api.ConsumedCapacity;
 import dev.stator.core.operations.api.ItemCollectionMetrics;
 import dev.stator.core.operations.api.ReturnConsumedCapacity;
@@ -7,11 +8,14 @@ import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
 import dev.stator.core.operations.capacity.CapacityByTable;
 import dev.stator.core.operations.capacity.CapacityReport;
 import dev.stator.core.operations.capacity.CollectionMetrics;
+import dev.stator.core.operations.capacity.WriteCost;
 import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteOutcome.Answer;
 import dev.stator.core.transactions.WriteTransaction;
+import dev.stator.core.wire.PartitionResponse;
 import dev.stator.model.AttributeValue;
+import dev.stator.model.capacity.WriteKind;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
 import dev.stator.model.error.CancellationReason.Code;
@@ -31,6 +35,9 @@ public final class TransactedWrites {
     private final OperationContext context;
     private final Asked asked;
     private final Continuation then;
+
+    /** One for each write. */
+    private final List<WriteCost> costs = new ArrayList<>();
 
     private TransactedWrites(OperationContext context, Asked asked, Continuation then) {
         this.context = context;
@@ -69,13 +76,15 @@ public final class TransactedWrites {
     private WriteTransaction request() {
         List<WriteTransaction.Write> writes = new ArrayList<>();
         for (BoundWrite write : asked.writes()) {
+            WriteCost cost = WriteCost.of(context, write.table(), asked.returnConsumedCapacity());
+            costs.add(cost);
             writes.add(
                     new WriteTransaction.Write(
                             write.table(),
                             write.key(),
                             write.change(),
                             write.condition(),
-                            reportsIndexes(write),
+                            cost.needsImages() && write.change().isPresent(),
                             write.itemOnFailure()));
         }
         return new WriteTransaction(
@@ -83,16 +92,9 @@ public final class TransactedWrites {
                 asked.token().map(text -> new WriteTransaction.Token(context.accountId(), text)));
     }
 
-    /** To know what a write costs in the indexes, both images are needed. */
-    private boolean reportsIndexes(BoundWrite write) {
-        return asked.returnConsumedCapacity() != ReturnConsumedCapacity.NONE
-                && write.change().isPresent()
-                && CapacityReport.hasIndexes(write.table());
-    }
-
     private void ended(WriteOutcome outcome) {
         switch (outcome) {
-            case WriteOutcome.Committed(List<WriteOutcome.Written> written) ->
+            case WriteOutcome.Committed(List<PartitionResponse.Written> written) ->
                     then.accept(new Done(consumed(written), measured(written)));
             case WriteOutcome.Repeated(List<WriteOutcome.Sizes> sizes) ->
                     then.accept(new Done(consumedByRepeating(sizes), new LinkedHashMap<>()));
@@ -130,19 +132,13 @@ public final class TransactedWrites {
 
     // ---- What the response says
 
-    private List<ConsumedCapacity> consumed(List<WriteOutcome.Written> written) {
+    private List<ConsumedCapacity> consumed(List<PartitionResponse.Written> written) {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < written.size(); i++) {
             BoundWrite write = asked.writes().get(i);
-            WriteOutcome.Written made = written.get(i);
-            consumed.add(
-                    CapacityReport.ofTransactedWrite(
-                            write.reference(),
-                            write.table(),
-                            new CapacityReport.Sizes(
-                                    made.sizes().beforeBytes(), made.sizes().afterBytes()),
-                            made.before().orElse(null),
-                            made.after().orElse(null)));
+            Charge charge =
+                    costs.get(i).charge(write.change(), written.get(i), WriteKind.TRANSACTIONAL);
+            consumed.add(CapacityReport.of(write.reference(), charge));
         }
         return consumed.report(asked.returnConsumedCapacity());
     }
@@ -151,15 +147,15 @@ public final class TransactedWrites {
     private List<ConsumedCapacity> consumedByRepeating(List<WriteOutcome.Sizes> sizes) {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < sizes.size(); i++) {
-            int bytes = Math.max(sizes.get(i).beforeBytes(), sizes.get(i).afterBytes());
-            consumed.add(CapacityReport.ofTransactedRead(asked.writes().get(i).reference(), bytes));
+            Charge charge = Charge.ofRepeat(sizes.get(i).beforeBytes(), sizes.get(i).afterBytes());
+            consumed.add(CapacityReport.of(asked.writes().get(i).reference(), charge));
         }
         return consumed.report(asked.returnConsumedCapacity());
     }
 
     /** Tells of the item collections that were written to, each once, as its last write left it. */
     private SequencedMap<String, List<ItemCollectionMetrics>> measured(
-            List<WriteOutcome.Written> written) {
+            List<PartitionResponse.Written> written) {
         SequencedMap<List<Object>, ItemCollectionMetrics> collections = new LinkedHashMap<>();
         for (int i = 0; i < written.size(); i++) {
             BoundWrite write = asked.writes().get(i);

@@ -57,6 +57,21 @@ class HeatTest {
     }
 
     @Test
+    void fewRequestsWhoseUnitsFillTheCapAreHot() {
+        assertThat(verdictAt(0.7)).isEqualTo(Verdict.CALM);
+        assertThat(verdictAt(1.0)).isEqualTo(Verdict.SPLIT_FOR_HEAT);
+    }
+
+    private Verdict verdictAt(double shareOfCap) {
+        Verdict last = Verdict.CALM;
+        for (int window = 0; window < 3; window++) {
+            heat.offer(shareOfCap, true);
+            last = windows(1, 200, n -> key(n, 0)).verdict();
+        }
+        return last;
+    }
+
+    @Test
     void oneHotKeyIsNoReasonToSplit() {
         Finding finding = windows(4, HOT, n -> key(random.nextInt(10) == 0 ? n : 0, 0));
         assertThat(finding.verdict()).isEqualTo(Verdict.HOT_KEY);
