@@ -1,5 +1,6 @@
 package dev.stator.simulator;
 
+import dev.stator.simulator.capacity.CapacityCommand;
 import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         version = "stator-simulator 0.1.0",
         sortOptions = false,
+        subcommands = CapacityCommand.class,
         description = {
             "Runs a whole cluster in one process: one seed, one history.",
             "",

@@ -18,18 +18,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjDoubleConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A router's side of global admission control: it has the router's {@link Allowance}s, and carries
  * their claims to the GAC nodes. The claims of one turn of the agenda share one message a node.
  *
  * <p>A claim goes to the first node of its table's {@linkplain GacRing ring} that is no suspect. A
- * node that leaves a message unanswered becomes a suspect. Each refresh sends it a message without
- * claims, and any answer clears it. So requests wait for a dead node only once.
+ * node that leaves a message unanswered becomes a suspect. Claims that pass it by send it a probe,
+ * a message without claims, and any answer clears it. So requests wait for a dead node only once,
+ * and a router soon returns to a node that was only slow.
  */
 public final class Allowances {
     /** How often an allowance in use renews its tokens. */
@@ -60,7 +62,11 @@ public final class Allowances {
     private final SequencedMap<BucketId, Allowance> allowances =
             new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Long, Ask> asks = new LinkedHashMap<>();
-    private final SequencedSet<NodeId> suspects = new LinkedHashSet<>();
+    private final Set<NodeId> suspects = new LinkedHashSet<>();
+
+    /** The suspects whose probe is under way. */
+    private final Set<NodeId> probed = new LinkedHashSet<>();
+
     private List<Allowance> due = new ArrayList<>();
     private GacRing ring = new GacRing(List.of());
     private long lastCallId;
@@ -120,9 +126,6 @@ public final class Allowances {
         if (isRefreshing) {
             agenda.after(REFRESH_NANOS, this::refresh);
         }
-        if (!due.isEmpty()) {
-            suspects.forEach(node -> ask(node, List.of()));
-        }
     }
 
     private void claimSoon(Allowance allowance) {
@@ -151,11 +154,14 @@ public final class Allowances {
         });
     }
 
-    /** Returns the first node that is no suspect, or else the first of all. */
+    /** Returns the first node that is no suspect, or else the first of all. Probes the suspects. */
     private NodeId choose(List<NodeId> nodes) {
         for (NodeId node : nodes) {
             if (!suspects.contains(node)) {
                 return node;
+            }
+            if (probed.add(node)) {
+                ask(node, List.of());
             }
         }
         return nodes.getFirst();
@@ -179,7 +185,7 @@ public final class Allowances {
                 || ask.claims().size() != answer.grants().size()) {
             return;
         }
-        asks.remove(answer.callId());
+        end(answer.callId());
         // The pauses differ, so that no router always asks just before the others.
         long pauseNanos =
                 PAUSE_NANOS / 2 + Math.floorMod((answer.callId() * GOLDEN_RATIO) >> 8, PAUSE_NANOS);
@@ -193,7 +199,7 @@ public final class Allowances {
 
     /** The message with this identifier will not be answered, unless it has been. */
     public void lost(long callId) {
-        Ask ask = asks.remove(callId);
+        Ask ask = end(callId);
         if (ask == null) {
             return;
         }
@@ -203,6 +209,14 @@ public final class Allowances {
         for (int i = 0; i < ask.claims().size(); i++) {
             ask.allowances().get(i).unanswered(ask.claims().get(i), agenda.nowNanos());
         }
+    }
+
+    private @Nullable Ask end(long callId) {
+        Ask ask = asks.remove(callId);
+        if (ask != null && ask.claims().isEmpty()) {
+            probed.remove(ask.node());
+        }
+        return ask;
     }
 
     /** Nothing that was sent to the node will be answered. */

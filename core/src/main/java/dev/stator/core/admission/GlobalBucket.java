@@ -23,10 +23,10 @@ final class GlobalBucket {
     static final long CROWDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Routers throttle only while the bucket holds less than the refill of this time. */
-    private static final double SCARCE_SECONDS = 0.4;
+    private static final double SCARCE_SECONDS = 0.25;
 
     /** The part of the balance that is divided by demand. The rest is for routers yet to come. */
-    private static final double DIVIDED = 0.5;
+    private static final double DIVIDED = 0.75;
 
     /** A router that holds tokens. */
     private record Holder(
@@ -81,8 +81,10 @@ final class GlobalBucket {
             heldElsewhere += other.units();
         }
         double part = allDemand > 0 ? demand / allDemand : 0;
-        double available = tokens.balanceUnits(nowNanos) + unspent;
-        double units = unitsFor(claim.want(), available, Math.max(0, unspent), part);
+        double balance = tokens.balanceUnits(nowNanos);
+        double available = balance + unspent;
+        double kept = isScarce(balance) ? 0 : Math.max(0, unspent);
+        double units = unitsFor(claim.want(), available, kept, part);
         tokens.credit(unspent - units, nowNanos);
         double share = 0;
         if (!claim.isIdle()) {
@@ -92,9 +94,13 @@ final class GlobalBucket {
         }
         return new Grant(
                 units,
-                available - units <= terms.unitsPerSecond() * SCARCE_SECONDS,
+                isScarce(available - units),
                 share,
                 Math.min(terms.capacityUnits(), available + heldElsewhere + withheldUnits));
+    }
+
+    private boolean isScarce(double balanceUnits) {
+        return balanceUnits <= terms.unitsPerSecond() * SCARCE_SECONDS;
     }
 
     /**
@@ -131,13 +137,13 @@ final class GlobalBucket {
 
     /**
      * @param available the balance with what the router has left or overdrawn
+     * @param kept the part of that which stays the router's own; none while others lack tokens
      * @param part the router's fraction of the demand
      */
-    private static double unitsFor(Want want, double available, double unspent, double part) {
+    private static double unitsFor(Want want, double available, double kept, double part) {
         if (available <= 0) {
             return 0;
         }
-        double kept = Math.min(unspent, available);
         double byDemand = kept + (available - kept) * DIVIDED * part;
         double least = Math.max(want.requestUnits(), Math.min(want.waitingUnits(), available));
         return Math.min(want.units(), Math.max(byDemand, least));

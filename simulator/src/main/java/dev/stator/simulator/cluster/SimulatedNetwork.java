@@ -182,6 +182,9 @@ public final class SimulatedNetwork {
         NodeId from = envelope.from().node();
         NodeId to = envelope.to().node();
         if (from.equals(to)) {
+            if (losesLocally(envelope)) {
+                return;
+            }
             RunHistory self = runOf(from);
             simulation.after(LOCAL.draw(random), () -> receiver.deliver(envelope, self));
             return;
@@ -208,6 +211,18 @@ public final class SimulatedNetwork {
             simulation.happened(RareEvent.MESSAGE_REPEATED);
             transmit(envelope, link, lateNanos);
         }
+    }
+
+    /**
+     * A sieve on the link from a node to itself silences one role for the others in the process.
+     */
+    private boolean losesLocally(Envelope envelope) {
+        if (sieves.isEmpty()) {
+            return false;
+        }
+        Link link = new Link(envelope.from().node(), envelope.to().node());
+        return sieves.stream()
+                .anyMatch(sieve -> sieve.lateNanos == 0 && sieve.catches(link, envelope.message()));
     }
 
     private void lose() {

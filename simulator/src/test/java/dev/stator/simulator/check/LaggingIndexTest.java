@@ -81,7 +81,9 @@ class LaggingIndexTest {
             writeFor(SECOND / 2);
             sieve = cluster.network().sieve(new MessageKind(IndexMessage.TakeChanges.class), 0);
             for (NodeId from : cluster.nodeIds()) {
-                cluster.nodeIds().forEach(to -> sieve.link(from, to));
+                cluster.nodeIds().stream()
+                        .filter(to -> !to.equals(from))
+                        .forEach(to -> sieve.link(from, to));
             }
         }
 

@@ -1,0 +1,317 @@
+package dev.stator.simulator.capacity;
+
+import dev.stator.core.admission.GacRing;
+import dev.stator.core.admission.Throttling;
+import dev.stator.core.admission.ThrottlingErrors;
+import dev.stator.core.autoadmin.context.StreamPeriods;
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.node.port.SplitLimits;
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.AttributeDefinition;
+import dev.stator.core.operations.api.CreateTableRequest;
+import dev.stator.core.operations.api.ExpressionAttributes;
+import dev.stator.core.operations.api.KeySchemaElement;
+import dev.stator.core.operations.api.KeyType;
+import dev.stator.core.operations.api.PutItemRequest;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
+import dev.stator.core.operations.api.ReturnValue;
+import dev.stator.core.operations.api.ThroughputSettings;
+import dev.stator.core.operations.api.WriteCondition;
+import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ThrottlingMode;
+import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.core.wire.TokenMessage;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.model.table.ScalarType;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableStatus;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Limits;
+import dev.stator.replication.Timing;
+import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.ClusterObserver;
+import dev.stator.simulator.cluster.MessageKind;
+import dev.stator.simulator.cluster.NetworkConditions;
+import dev.stator.simulator.cluster.NodeConditions;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNetwork;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.UsualConditions;
+import dev.stator.simulator.engine.Latency;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.Trace;
+import dev.stator.simulator.plant.PlantedBug;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/**
+ * One table in a simulated cluster that throttles, and clients that write to it. Writes arrive at
+ * random moments and at a given rate, whatever becomes of them. They are not retried.
+ */
+final class LoadedTable {
+    private static final long SECOND = 1_000_000_000L;
+    private static final String NAME = "loaded";
+    private static final String KEY = "pk";
+    private static final int NODES_MIN = 3;
+    private static final int KEYS = 2_000;
+
+    /** Leaves room for the key and the names in the last unit of an item. */
+    private static final int SPARE_BYTES = 100;
+
+    private static final UsualConditions CALM =
+            new UsualConditions(
+                    new NodeConditions(
+                            Latency.micros(200, 2_000),
+                            Latency.micros(20, 500),
+                            Latency.micros(5, 300),
+                            Latency.micros(300_000, 4_000_000),
+                            64 << 20),
+                    NetworkConditions.calm(Latency.micros(100, 1_000)),
+                    Limits.DEFAULT,
+                    false,
+                    false,
+                    StreamPeriods.DEFAULT.shardMillis(),
+                    FeatureLevel.HIGHEST,
+                    SplitLimits.DEFAULT);
+
+    private final Simulation simulation;
+    private final SimulatedCluster cluster;
+    private final SplittableRandom random;
+    private final List<SimulatedNode> routers;
+    private final Outcomes outcomes = new Outcomes();
+
+    private double[] routerWeights;
+    private List<String> hotKeys = List.of();
+    private double hotPart;
+    private int unitsEach = 1;
+    private AttributeValue padding = new AttributeValue.S("");
+    private long beganAtNanos;
+
+    /** Starts a cluster with a node for each router, and three at least. */
+    LoadedTable(long seed, int routerCount, ThrottlingSetting setting) {
+        simulation = new Simulation(seed, new Trace(0, _ -> {}));
+        int nodes = Math.max(NODES_MIN, routerCount);
+        cluster =
+                new SimulatedCluster(
+                        simulation,
+                        new SimulatedCluster.Setup(
+                                nodes, 0, false, 1, Timing.DEFAULT, CALM, PlantedBug.NONE),
+                        new NoFailures());
+        random = simulation.split();
+        routers = cluster.nodes().subList(0, routerCount);
+        routerWeights = new double[routerCount];
+        Arrays.fill(routerWeights, 1);
+        cluster.throttle(Throttling.of(ThrottlingMode.PROVISIONED, setting));
+        cluster.nodes().forEach(SimulatedNode::start);
+        simulation.runFor(SECOND);
+    }
+
+    /**
+     * Creates the table. The time of the outcomes begins when it is active.
+     *
+     * @param provision empty for a table on demand
+     */
+    void create(Optional<ProvisionedThroughput> provision) {
+        ApiRequest create =
+                new CreateTableRequest.Builder(NAME)
+                        .attributeDefinitions(List.of(new AttributeDefinition(KEY, ScalarType.S)))
+                        .keySchema(List.of(new KeySchemaElement(KEY, KeyType.HASH)))
+                        .billingMode(
+                                provision.isPresent()
+                                        ? BillingMode.PROVISIONED
+                                        : BillingMode.PAY_PER_REQUEST)
+                        .throughput(
+                                new ThroughputSettings(
+                                        provision, Optional.empty(), Optional.empty()))
+                        .build();
+        routers.getFirst().request(new Write(0), create);
+        simulation.runUntil(
+                () ->
+                        cluster.findTable(NAME)
+                                .filter(it -> it.status() == TableStatus.ACTIVE)
+                                .isPresent(),
+                20 * SECOND);
+        simulation.runFor(SECOND);
+        beganAtNanos = simulation.nowNanos();
+        outcomes.clear();
+    }
+
+    TableDescriptor table() {
+        return cluster.findTable(NAME).orElseThrow();
+    }
+
+    SimulatedCluster cluster() {
+        return cluster;
+    }
+
+    SplittableRandom random() {
+        return random;
+    }
+
+    Outcomes outcomes() {
+        return outcomes;
+    }
+
+    /** Returns the seconds since the table became active. */
+    int now() {
+        return (int) ((simulation.nowNanos() - beganAtNanos) / SECOND);
+    }
+
+    /** Each write costs so many units from now on. */
+    void writeItemsOf(int units) {
+        unitsEach = units;
+        padding = new AttributeValue.S("x".repeat(units * 1_024 - SPARE_BYTES));
+    }
+
+    /** Each router gets writes by its weight from now on. */
+    void spread(double[] weights) {
+        routerWeights = weights.clone();
+    }
+
+    /** This part of the writes goes to the keys of the first partition, the rest to the others. */
+    void heatFirstPartition(double part) {
+        KeyRange first = table().partitions().getFirst().range();
+        hotPart = part;
+        hotKeys =
+                IntStream.range(0, KEYS)
+                        .mapToObj(Integer::toString)
+                        .filter(key -> first.contains(PlacementKey.of(new AttributeValue.S(key))))
+                        .toList();
+    }
+
+    /** Returns the GAC nodes in the order in which routers try them for the table. */
+    List<SimulatedNode> gacNodes() {
+        return new GacRing(cluster.nodes().stream().map(SimulatedNode::place).toList())
+                .nodesFor(table().id()).stream().map(cluster::node).toList();
+    }
+
+    /** The claims of these routers do not reach these GAC nodes, and nobody says so. */
+    SimulatedNetwork.Sieve loseClaims(List<SimulatedNode> from, List<SimulatedNode> to) {
+        SimulatedNetwork.Sieve sieve =
+                cluster.network().sieve(new MessageKind(TokenMessage.AskTokens.class), 0);
+        from.forEach(router -> to.forEach(gac -> sieve.link(router.id(), gac.id())));
+        return sieve;
+    }
+
+    /** Offers so many write units a second, for so long. */
+    void offer(double unitsPerSecond, int seconds) {
+        long endNanos = simulation.nowNanos() + seconds * SECOND;
+        while (unitsPerSecond > 0) {
+            double gapSeconds = random.nextExponential() * unitsEach / unitsPerSecond;
+            long atNanos = simulation.nowNanos() + (long) (gapSeconds * SECOND);
+            if (atNanos >= endNanos) {
+                break;
+            }
+            simulation.runUntil(atNanos);
+            write();
+        }
+        simulation.runUntil(endNanos);
+    }
+
+    private void write() {
+        Item item = Item.of(Map.of(KEY, new AttributeValue.S(nextKey()), "padding", padding));
+        ApiRequest put =
+                new PutItemRequest(
+                        NAME,
+                        item,
+                        WriteCondition.NONE,
+                        ExpressionAttributes.NONE,
+                        new WriteReturns(
+                                ReturnValue.NONE,
+                                ReturnConsumedCapacity.NONE,
+                                ReturnItemCollectionMetrics.NONE));
+        Write write = new Write(unitsEach);
+        outcomes.at(now()).offered += unitsEach;
+        if (!nextRouter().request(write, put)) {
+            write.lost();
+        }
+    }
+
+    private String nextKey() {
+        if (random.nextDouble() < hotPart) {
+            return hotKeys.get(random.nextInt(hotKeys.size()));
+        }
+        String key;
+        do {
+            key = Integer.toString(random.nextInt(KEYS));
+        } while (hotKeys.contains(key));
+        return key;
+    }
+
+    private SimulatedNode nextRouter() {
+        double left = random.nextDouble(Arrays.stream(routerWeights).sum());
+        int router = 0;
+        while (router < routers.size() - 1 && left >= routerWeights[router]) {
+            left -= routerWeights[router++];
+        }
+        return routers.get(router);
+    }
+
+    private final class Write implements ClientCall {
+        private final int units;
+        private final long sentAtNanos = simulation.nowNanos();
+
+        Write(int units) {
+            this.units = units;
+        }
+
+        @Override
+        public void answered(ApiResponse response) {
+            outcomes.served(now(), units, simulation.nowNanos() - sentAtNanos);
+        }
+
+        @Override
+        public void failed(ApiError error) {
+            if (ThrottlingErrors.reasonsOf(error).isEmpty()) {
+                lost();
+            } else {
+                outcomes.at(now()).throttled += units;
+            }
+        }
+
+        @Override
+        public void lost() {
+            outcomes.at(now()).failed += units;
+        }
+    }
+
+    private static final class NoFailures implements ClusterObserver {
+        @Override
+        public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {}
+
+        @Override
+        public void applied(SimulatedNode node, StoreBatch batch) {}
+
+        @Override
+        public void crashed(SimulatedNode node) {}
+
+        @Override
+        public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
+            throw new IllegalStateException(node.name() + ", " + group + ": " + reason);
+        }
+
+        @Override
+        public void failed(SimulatedNode node, Throwable cause) {
+            throw new IllegalStateException(node.name() + " has failed", cause);
+        }
+
+        @Override
+        public void cannotStart(SimulatedNode node, Throwable cause) {
+            failed(node, cause);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.stator.simulator.capacity;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** A chart of write units a second over time, as SVG. */
+final class Plot {
+    private static final int WIDTH = 640;
+    private static final int HEIGHT = 280;
+    private static final int LEFT = 60;
+    private static final int RIGHT = WIDTH - 20;
+    private static final int TOP = 60;
+    private static final int BOTTOM = HEIGHT - 40;
+    private static final int TICKS_MAX = 6;
+    private static final int LETTER_WIDTH = 7;
+
+    /** The colours differ for readers who cannot tell red from green. */
+    enum Pen {
+        OFFERED("stroke=\"#999\""),
+        SERVED("stroke=\"#0072b2\" stroke-width=\"2\""),
+        OTHER("stroke=\"#d55e00\" stroke-width=\"2\""),
+        LIMIT("stroke=\"#000\" stroke-dasharray=\"4 4\"");
+
+        private final String attributes;
+
+        Pen(String attributes) {
+            this.attributes = attributes;
+        }
+    }
+
+    private record Line(String label, Pen pen, List<Double> values) {}
+
+    private final String title;
+    private final List<Line> lines = new ArrayList<>();
+    private int seconds;
+    private double highest;
+
+    Plot(String title) {
+        this.title = title;
+    }
+
+    /** Adds a line with one value for each second. */
+    Plot line(String label, Pen pen, double[] values) {
+        lines.add(new Line(label, pen, Arrays.stream(values).boxed().toList()));
+        seconds = Math.max(seconds, values.length);
+        highest = Math.max(highest, Arrays.stream(values).max().orElse(0));
+        return this;
+    }
+
+    /** Adds a constant limit, as long as the lines so far. */
+    Plot limit(String label, double value) {
+        double[] values = new double[seconds];
+        Arrays.fill(values, value);
+        return line(label, Pen.LIMIT, values);
+    }
+
+    String toSvg() {
+        StringBuilder svg = new StringBuilder();
+        add(
+                svg,
+                "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\"",
+                WIDTH,
+                HEIGHT);
+        add(svg, " font-family=\"sans-serif\" font-size=\"12\"><title>%s</title>", title);
+        add(svg, "<rect width=\"%d\" height=\"%d\" fill=\"#fff\"/>", WIDTH, HEIGHT);
+        add(svg, "<text x=\"%d\" y=\"20\" font-weight=\"bold\">%s</text>", LEFT, title);
+        drawAxes(svg);
+        int legendX = LEFT;
+        for (Line line : lines) {
+            StringBuilder points = new StringBuilder();
+            for (int i = 0; i < line.values().size(); i++) {
+                points.append(x(i + 0.5)).append(',').append(y(line.values().get(i))).append(' ');
+            }
+            String pen = line.pen().attributes;
+            add(svg, "<polyline fill=\"none\" %s points=\"%s\"/>", pen, points.toString().strip());
+            add(svg, "<path d=\"M%d 38h20\" %s/>", legendX, pen);
+            add(svg, "<text x=\"%d\" y=\"42\">%s</text>", legendX + 25, line.label());
+            legendX += 40 + LETTER_WIDTH * line.label().length();
+        }
+        add(svg, "%s", "</svg>");
+        return svg.toString();
+    }
+
+    private void drawAxes(StringBuilder svg) {
+        String label = "<text x=\"%d\" y=\"%d\" text-anchor=\"%s\">%s</text>";
+        for (long units = 0; units <= highest; units += step(highest)) {
+            int y = y((double) units);
+            add(svg, "<path d=\"M%d %dH%d\" stroke=\"#e4e4e4\"/>", LEFT, y, RIGHT);
+            add(svg, label, LEFT - 5, y + 4, "end", String.format(Locale.ROOT, "%,d", units));
+        }
+        for (long second = 0; second <= seconds; second += step(seconds)) {
+            add(svg, label, x((double) second), BOTTOM + 16, "middle", second);
+        }
+        add(svg, label, (LEFT + RIGHT) / 2, HEIGHT - 6, "middle", "seconds");
+        add(svg, "%s", "<g transform=\"rotate(-90)\">");
+        add(svg, label + "</g>", -(TOP + BOTTOM) / 2, 12, "middle", "write units a second");
+    }
+
+    /** Returns 1, 2 or 5 times a power of ten. */
+    private static long step(double range) {
+        for (long power = 1; ; power *= 10) {
+            for (int digit : new int[] {1, 2, 5}) {
+                if (range <= digit * power * TICKS_MAX) {
+                    return digit * power;
+                }
+            }
+        }
+    }
+
+    private int x(double second) {
+        return (int) Math.round(LEFT + (RIGHT - LEFT) * second / seconds);
+    }
+
+    private int y(double units) {
+        return (int) Math.round(BOTTOM - (BOTTOM - TOP) * units / highest);
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
+    private static void add(StringBuilder svg, String format, Object... values) {
+        svg.append(String.format(Locale.ROOT, format, values)).append('\n');
+    }
+}

@@ -1,0 +1,56 @@
+package dev.stator.simulator.capacity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.model.table.ProvisionedThroughput;
+import dev.stator.simulator.capacity.CapacityTrial.Figure;
+import dev.stator.simulator.capacity.Plot.Pen;
+import java.util.Arrays;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Short runs; {@code stator-simulator capacity} makes the long ones. */
+class CapacityTest {
+    private static final long SEED = 1;
+
+    @Test
+    void aTableGetsItsProvisionWhileItsGacVanishesAndReturns() {
+        CapacityTrial trial = new CapacityTrial(SEED, 4, 20);
+        trial.steady();
+        trial.loseOneGac();
+
+        assertThat(trial.figures()).hasSize(3).allMatch(Figure::holds);
+    }
+
+    @Test
+    void oneOfFourPartitionsGetsTheWholeProvision() {
+        LoadedTable table = new LoadedTable(SEED, 3, ThrottlingSetting.DEFAULT);
+        table.create(Optional.of(new ProvisionedThroughput(12_000, 100)));
+        table.writeItemsOf(2);
+        table.heatFirstPartition(1);
+        table.offer(300, 8);
+
+        assertThat(table.table().partitions()).hasSize(4);
+        assertThat(Arrays.stream(table.outcomes().series(3, 8, it -> it.served)).sum())
+                .isBetween(450.0, 550.0);
+    }
+
+    @Test
+    void anOnDemandCapacityRisesToTwiceThePeak() {
+        LoadedTable table = new LoadedTable(SEED, 3, ThrottlingSetting.DEFAULT);
+        table.create(Optional.empty());
+        table.writeItemsOf(20);
+        table.offer(2_800, 6);
+
+        assertThat(table.table().settings().billing().throughput().warm().writeUnits())
+                .isBetween(4_800L, 6_800L);
+    }
+
+    @Test
+    void aPlotScalesItsLinesToItsAxes() {
+        String svg = new Plot("Title").line("served", Pen.SERVED, new double[] {0, 2_000}).toSvg();
+
+        assertThat(svg).contains("points=\"200,240 480,60\"", ">2,000<", ">served<");
+    }
+}
