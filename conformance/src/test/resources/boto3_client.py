@@ -5,6 +5,7 @@ from decimal import Decimal
 import boto3
 from boto3.dynamodb.conditions import Attr, Key
 from boto3.dynamodb.types import Binary
+from botocore.config import Config
 from botocore.exceptions import ClientError
 
 session = dict(endpoint_url=sys.argv[1], region_name="us-east-1",
@@ -110,6 +111,17 @@ client.update_table(TableName="boto3", BillingMode="PAY_PER_REQUEST")
 table.wait_until_exists(WaiterConfig={"Delay": 1})
 check(client.describe_table(TableName="boto3")["Table"]["BillingModeSummary"]["BillingMode"] == "PAY_PER_REQUEST",
       "the billing mode was changed")
+
+arn = client.describe_table(TableName="boto3")["Table"]["TableArn"]
+for mode in ("standard", "adaptive"):
+    client.tag_resource(ResourceArn=arn, Tags=[{"Key": "stator:throttling", "Value": "always"}])
+    retrying = boto3.client("dynamodb", config=Config(retries={"mode": mode}), **session)
+    retrying.meta.events.register(
+        "response-received.dynamodb",
+        lambda **_: client.untag_resource(ResourceArn=arn, TagKeys=["stator:throttling"]))
+    retries = retrying.scan(TableName="boto3", Limit=1)["ResponseMetadata"]["RetryAttempts"]
+    check(retries == 1, f"{mode} retries recover from throttling, not after {retries}")
+
 table.delete()
 table.wait_until_not_exists(WaiterConfig={"Delay": 1})
 check("boto3" not in client.list_tables()["TableNames"], "the table is gone")

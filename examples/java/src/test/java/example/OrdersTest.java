@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.stator.testing.Stator;
 import dev.stator.testing.StatorExtension;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -15,6 +17,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
+import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /**
@@ -26,11 +29,34 @@ class OrdersTest {
     @Test
     void anOrderIsStored(Stator stator) {
         try (DynamoDbClient client = client(stator)) {
-            createTable(client);
+            createTable(client, "orders");
             client.putItem(
                     put -> put.tableName("orders").item(Map.of("id", AttributeValue.fromS("1"))));
             assertEquals(
                     1, client.scan(scan -> scan.tableName("orders").consistentRead(true)).count());
+        }
+    }
+
+    @Test
+    void aThrottledTableLeavesABatchUnprocessed(Stator stator) {
+        try (DynamoDbClient client = client(stator)) {
+            createTable(client, "busy");
+            createTable(client, "idle");
+            KeysAndAttributes one =
+                    KeysAndAttributes.builder()
+                            .keys(List.of(Map.of("id", AttributeValue.fromS("1"))))
+                            .build();
+            Map<String, KeysAndAttributes> both = Map.of("busy", one, "idle", one);
+
+            stator.throttleAlways("busy");
+            assertEquals(
+                    Set.of("busy"),
+                    client.batchGetItem(get -> get.requestItems(both)).unprocessedKeys().keySet());
+
+            stator.stopThrottling("busy");
+            assertEquals(
+                    Set.of(),
+                    client.batchGetItem(get -> get.requestItems(both)).unprocessedKeys().keySet());
         }
     }
 
@@ -51,13 +77,13 @@ class OrdersTest {
                 .build();
     }
 
-    private static void createTable(DynamoDbClient client) {
+    private static void createTable(DynamoDbClient client, String name) {
         client.createTable(table ->
-                table.tableName("orders")
+                table.tableName(name)
                         .billingMode(BillingMode.PAY_PER_REQUEST)
                         .attributeDefinitions(
                                 id -> id.attributeName("id").attributeType(ScalarAttributeType.S))
                         .keySchema(id -> id.attributeName("id").keyType(KeyType.HASH)));
-        client.waiter().waitUntilTableExists(table -> table.tableName("orders"));
+        client.waiter().waitUntilTableExists(table -> table.tableName(name));
     }
 }

@@ -20,6 +20,8 @@ import java.net.URI;
  * second. May be used by any thread.
  */
 public final class Stator implements AutoCloseable {
+    private static final String THROTTLING_TAG = "stator:throttling";
+
     private final URI endpoint;
 
     private Stator(URI endpoint) {
@@ -38,6 +40,26 @@ public final class Stator implements AutoCloseable {
     /** Where clients find it, for example {@code http://127.0.0.1:41234}. */
     public URI endpoint() {
         return endpoint;
+    }
+
+    /**
+     * Throttles every read and write of a table from now on, with the errors of the service. This
+     * sets the table's tag {@code stator:throttling}.
+     *
+     * @throws StatorException if there is no such table
+     */
+    public void throttleAlways(String table) {
+        new TableTags(endpoint, table).set(THROTTLING_TAG, "always");
+    }
+
+    /** As {@link #throttleAlways}, but only for requests beyond the table's capacity and burst. */
+    public void throttleAtCapacity(String table) {
+        new TableTags(endpoint, table).set(THROTTLING_TAG, "provisioned");
+    }
+
+    /** Ends the throttling of a table. */
+    public void stopThrottling(String table) {
+        new TableTags(endpoint, table).remove(THROTTLING_TAG);
     }
 
     /** Ends the cluster; its data is gone. A second call changes nothing. */

@@ -40,6 +40,15 @@ final class Stator implements AutoCloseable {
         return new Stator(new ClusterLauncher().start(config));
     }
 
+    static Stator startInMemory() throws StartException, InterruptedException {
+        EmbeddedConfig config =
+                new EmbeddedConfig(
+                        new Endpoint("127.0.0.1", 0),
+                        new DataLocation.InMemory(),
+                        ClientAccess.OPEN);
+        return new Stator(new ClusterLauncher().start(config));
+    }
+
     static Stator start(Path directory, ArchiveSettings archive)
             throws StartException, InterruptedException {
         EmbeddedConfig config =
