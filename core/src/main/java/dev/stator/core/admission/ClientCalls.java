@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * FairQueue}.
  *
  * <p>While several accounts use the shard, a call is charged the time that the shard took to begin
- * it, and its {@link CallCost}. An account's reads and its writes then also have a <i>window</i>
+ * it, and its {@link CallCost}. An account's gets, pages and writes then also have a <i>window</i>
  * each: no more of them are begun while those that are not answered cost {@link #WINDOW_NANOS}. So
  * calls wait here, where the order is fair, and not for the WAL or for a reader. An account that is
  * alone has no window.
@@ -37,7 +37,7 @@ public final class ClientCalls {
     /** All jobs together get this part of an account's share. */
     public static final int JOBS_PART = 16;
 
-    /** About 600 small writes, six of the largest, or 4,000 gets. */
+    /** About 600 small writes, six of the largest, eight full pages, or 4,000 gets. */
     static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** A call leaves its window after this time, so that a stalled partition stalls no others. */
@@ -71,11 +71,18 @@ public final class ClientCalls {
         }
     }
 
-    /** The reads or the writes of one account. Reads pass writes whose window is full. */
+    /** The calls of one account and kind. Its other calls pass them while their window is full. */
     private static final class Lane {
         final Queue<Waiting> waiting = new ArrayDeque<>();
         final StandingQueue standing = new StandingQueue();
         long windowNanos;
+
+        /** The least that a call takes of the window. No request tells how long its page will be. */
+        long expectedNanos;
+
+        Lane(long expectedNanos) {
+            this.expectedNanos = expectedNanos;
+        }
 
         /** Returns the number of the call that could begin now; the highest one if none could. */
         long nextNumber() {
@@ -86,8 +93,9 @@ public final class ClientCalls {
 
     private final class Account {
         final FairQueue<Account>.Flow flow;
-        final Lane reads = new Lane();
-        final Lane writes = new Lane();
+        final Lane gets = new Lane(0);
+        final Lane pages = new Lane(WINDOW_NANOS / 8);
+        final Lane writes = new Lane(0);
         int waiting;
         long waitingBytes;
 
@@ -96,10 +104,19 @@ public final class ClientCalls {
         }
 
         boolean isIdle() {
-            return waiting == 0 && reads.windowNanos == 0 && writes.windowNanos == 0;
+            return waiting == 0 && gets.windowNanos + pages.windowNanos + writes.windowNanos == 0;
+        }
+
+        Lane laneOf(PartitionRequest<?> request) {
+            return switch (request) {
+                case PartitionRequest.Write _, PartitionRequest.Prepare _ -> writes;
+                case PartitionRequest.Range _, PartitionRequest.ReadChanges _ -> pages;
+                default -> gets;
+            };
         }
 
         Lane nextLane() {
+            Lane reads = pages.nextNumber() < gets.nextNumber() ? pages : gets;
             return reads.nextNumber() < writes.nextNumber() ? reads : writes;
         }
 
@@ -115,9 +132,9 @@ public final class ClientCalls {
 
     private record CallName(Address caller, long callId) {}
 
-    private record Begun(Account account, Lane lane, long costNanos, long atNanos) {
+    private record Begun(Account account, Lane lane, long costNanos, long inWindowNanos, long atNanos) {
         void leaveWindow() {
-            lane.windowNanos -= costNanos;
+            lane.windowNanos -= inWindowNanos;
             account.tellQueue();
         }
     }
@@ -167,12 +184,7 @@ public final class ClientCalls {
         holders += account.waiting++ == 0 ? 1 : 0;
         account.waitingBytes += arrival.memoryBytes();
         waitingBytes += arrival.memoryBytes();
-        PartitionRequest<?> request = arrival.call().request();
-        boolean isWrite =
-                request instanceof PartitionRequest.Write
-                        || request instanceof PartitionRequest.Prepare;
-        Lane lane = isWrite ? account.writes : account.reads;
-        lane.waiting.add(new Waiting(arrivals++, arrival));
+        account.laneOf(arrival.call().request()).waiting.add(new Waiting(arrivals++, arrival));
         account.tellQueue();
     }
 
@@ -227,8 +239,9 @@ public final class ClientCalls {
     private void charge(Account account, Lane lane, Arrival arrival, long nowNanos) {
         long costNanos = CallCost.of(arrival.call().request(), arrival.wireBytes());
         CallName name = new CallName(arrival.envelope().from(), arrival.call().callId());
-        if (begun.putIfAbsent(name, new Begun(account, lane, costNanos, nowNanos)) == null) {
-            lane.windowNanos += costNanos;
+        Begun call = new Begun(account, lane, costNanos, Math.max(costNanos, lane.expectedNanos), nowNanos);
+        if (begun.putIfAbsent(name, call) == null) {
+            lane.windowNanos += call.inWindowNanos();
         }
         account.flow.charge(costNanos);
         lastCharged = account;
@@ -253,8 +266,13 @@ public final class ClientCalls {
         }
         Begun call = begun.remove(new CallName(envelope.to(), answer.callId()));
         if (call != null) {
-            long moreNanos = CallCost.of(answer.response()) - call.costNanos();
-            call.account().flow.charge(Math.max(0, moreNanos));
+            long costNanos = CallCost.of(answer.response());
+            call.account().flow.charge(Math.max(0, costNanos - call.costNanos()));
+            Lane lane = call.lane();
+            if (lane.equals(call.account().pages) && costNanos > 0) {
+                // A long page counts at once, and is forgotten slowly.
+                lane.expectedNanos = Math.max(costNanos, lane.expectedNanos / 8 * 7);
+            }
             call.leaveWindow();
         }
     }

@@ -10,6 +10,7 @@ import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.Waiter;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -178,6 +179,24 @@ class ClientCallsTest {
 
         assertThat(taken).hasSizeLessThan(1_000);
         assertThat(taken.getLast().request()).isEqualTo(GET);
+    }
+
+    @Test
+    void fewLongPagesAreBegunAtATimeAndManyShortOnes() {
+        PartitionRequest<?> range = new PartitionRequest.Range(KeyRange.ALL, true, true, Optional.empty(), Optional.empty(), new PartitionRequest.PageBounds(1_000, 1 << 20), false, List.of());
+        add(2, GET, 1);
+        add(1, range, 5_000);
+        beginAll();
+        assertThat(takenOf(1)).isEqualTo(8);
+
+        int answered = 1;
+        for (; answered <= 100; answered++) {
+            PartitionResponse empty = new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
+            calls.leaving(new Envelope(NODE, NODE, new PartitionAnswer(taken.get(answered).callId(), empty)));
+            beginAll();
+        }
+
+        assertThat(taken.size() - answered).isGreaterThan(500);
     }
 
     @Test
