@@ -77,7 +77,9 @@ public final class ClientCalls {
         final StandingQueue standing = new StandingQueue();
         long windowNanos;
 
-        /** The least that a call takes of the window. No request tells how long its page will be. */
+        /**
+         * The least that a call takes of the window. No request tells how long its page will be.
+         */
         long expectedNanos;
 
         Lane(long expectedNanos) {
@@ -132,7 +134,8 @@ public final class ClientCalls {
 
     private record CallName(Address caller, long callId) {}
 
-    private record Begun(Account account, Lane lane, long costNanos, long inWindowNanos, long atNanos) {
+    private record Begun(
+            Account account, Lane lane, long costNanos, long inWindowNanos, long atNanos) {
         void leaveWindow() {
             lane.windowNanos -= inWindowNanos;
             account.tellQueue();
@@ -239,7 +242,13 @@ public final class ClientCalls {
     private void charge(Account account, Lane lane, Arrival arrival, long nowNanos) {
         long costNanos = CallCost.of(arrival.call().request(), arrival.wireBytes());
         CallName name = new CallName(arrival.envelope().from(), arrival.call().callId());
-        Begun call = new Begun(account, lane, costNanos, Math.max(costNanos, lane.expectedNanos), nowNanos);
+        Begun call =
+                new Begun(
+                        account,
+                        lane,
+                        costNanos,
+                        Math.max(costNanos, lane.expectedNanos),
+                        nowNanos);
         if (begun.putIfAbsent(name, call) == null) {
             lane.windowNanos += call.inWindowNanos();
         }

@@ -183,7 +183,16 @@ class ClientCallsTest {
 
     @Test
     void fewLongPagesAreBegunAtATimeAndManyShortOnes() {
-        PartitionRequest<?> range = new PartitionRequest.Range(KeyRange.ALL, true, true, Optional.empty(), Optional.empty(), new PartitionRequest.PageBounds(1_000, 1 << 20), false, List.of());
+        PartitionRequest<?> range =
+                new PartitionRequest.Range(
+                        KeyRange.ALL,
+                        true,
+                        true,
+                        Optional.empty(),
+                        Optional.empty(),
+                        new PartitionRequest.PageBounds(1_000, 1 << 20),
+                        false,
+                        List.of());
         add(2, GET, 1);
         add(1, range, 5_000);
         beginAll();
@@ -191,8 +200,11 @@ class ClientCallsTest {
 
         int answered = 1;
         for (; answered <= 100; answered++) {
-            PartitionResponse empty = new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
-            calls.leaving(new Envelope(NODE, NODE, new PartitionAnswer(taken.get(answered).callId(), empty)));
+            PartitionResponse empty =
+                    new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
+            calls.leaving(
+                    new Envelope(
+                            NODE, NODE, new PartitionAnswer(taken.get(answered).callId(), empty)));
             beginAll();
         }
 
