@@ -200,6 +200,7 @@ final class ArchivedHistory {
         }
         obstacle.ifPresent(what -> violation("the archive does not catch up: " + what));
         rebuilt = groups.size();
+        checkers.restores().checkBackups();
         if (!wasAClockWrong()) {
             boolean isSkewed = archive.settleLagMillis() == SKEWED_SETTLE_LAG_MILLIS;
             checkers.restores().check(isSkewed ? SKEW_NANOS : NO_SKEW_NANOS);

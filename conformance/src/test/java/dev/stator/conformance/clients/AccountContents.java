@@ -1,6 +1,9 @@
 package dev.stator.conformance.clients;
 
+import static org.awaitility.Awaitility.await;
+
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +16,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.BackupStatus;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
@@ -183,5 +187,32 @@ public final class AccountContents {
         return !latest.isEmpty()
                 && latest.size() == Pattern.compile("\"Days\":").matcher(json).results().count()
                 && latest.stream().allMatch(moment.plusMillis(1)::isBefore);
+    }
+
+    /** Creates a backup, and returns its ARN once it is available. */
+    public static String backUp(DynamoDbClient client, String table, String name) {
+        String arn =
+                client.createBackup(request -> request.tableName(table).backupName(name))
+                        .backupDetails()
+                        .backupArn();
+        await().atMost(Duration.ofSeconds(90))
+                .pollDelay(Duration.ZERO)
+                .until(() ->
+                        client.describeBackup(request -> request.backupArn(arn))
+                                        .backupDescription()
+                                        .backupDetails()
+                                        .backupStatus()
+                                == BackupStatus.AVAILABLE);
+        return arn;
+    }
+
+    /** Restores a backup, and returns the first description of the table once that is active. */
+    public static TableDescription restore(DynamoDbClient client, String backupArn, String target) {
+        TableDescription begun =
+                client.restoreTableFromBackup(
+                                request -> request.backupArn(backupArn).targetTableName(target))
+                        .tableDescription();
+        Waiters.of(client).waitUntilTableExists(request -> request.tableName(target));
+        return begun;
     }
 }

@@ -43,6 +43,7 @@ class DisasterTest {
     private static Instant early;
     private static List<String> earlyItems;
     private static List<String> lastContents;
+    private static String backup;
     private static Stator stator;
 
     @BeforeAll
@@ -56,6 +57,7 @@ class DisasterTest {
             AccountContents.createOrders(second, SECOND);
             AccountContents.writeOrders(second, "early");
             earlyItems = AccountContents.items(second, AccountContents.ORDERS, null);
+            backup = AccountContents.backUp(second, AccountContents.ORDERS, "nightly");
             early = settle(old, first);
             AccountContents.writeOrders(second, "late");
             AccountContents.writeOrders(first, "late");
@@ -144,7 +146,8 @@ class DisasterTest {
                 DynamoDbClient second = AccountContents.client(stator.endpoint(), SECOND)) {
             assertThat(restore(0, archive, "--dry-run", "--to=" + early))
                     .contains(
-                            "table late: it was created after the moment", "this restores 2 tables")
+                            "table late: it was created after the moment",
+                            "this restores 2 tables and 1 backup")
                     .doesNotContain("transactions");
             assertThat(first.listTables().tableNames()).isEmpty();
 
@@ -161,6 +164,9 @@ class DisasterTest {
                     .isEqualTo(earlyItems);
 
             assertStreamHasOnlyLaterChangesAndItemsExpire(first);
+            AccountContents.restore(second, backup, "adopted");
+            assertThat(AccountContents.items(second, "adopted", null)).isEqualTo(earlyItems);
+            second.deleteBackup(request -> request.backupArn(backup));
         }
         assertThat(files(archive)).isEqualTo(before);
     }
@@ -222,7 +228,10 @@ class DisasterTest {
 
     @Test
     void verifyPassesASoundArchiveAndNeedsItsKey() throws Exception {
-        assertThat(verify(0, archive, keyFlag())).contains("table late", "The archive is sound");
+        assertThat(verify(0, archive, keyFlag()))
+                .contains("table late", "backup nightly of orders", "The archive is sound");
+        assertThat(verify(0, archive, keyFlag(), "--backup=" + backup))
+                .contains("whole", earlyItems.size() + " items");
         assertThat(verify(2, archive)).contains("no key file is configured");
     }
 

@@ -73,7 +73,9 @@ class ArchivedClusterTest {
             assertThat(cluster.tool("admin", "archive")).doesNotContain("gap", "was left");
 
             AccountContents.writeOrders(other, "last");
-            Instant last = write(client, 4).time();
+            Moment backedUp = write(client, 4);
+            String backup = AccountContents.backUp(client, TABLE.name(), "nightly");
+            Instant last = write(client, 5).time();
             patiently()
                     .until(() ->
                             AccountContents.hasReached(
@@ -84,7 +86,7 @@ class ArchivedClusterTest {
             assertEncrypted(minio.store(Minio.BUCKET, "here/"));
             deleteAll(directory.resolve("old"));
 
-            assertRestoresCluster(minio, contents);
+            assertRestoresCluster(minio, contents, backup, backedUp);
         } finally {
             cluster.stop();
         }
@@ -119,7 +121,9 @@ class ArchivedClusterTest {
     /**
      * @param contents of the default account and of the other one
      */
-    private void assertRestoresCluster(Minio minio, List<List<String>> contents) throws Exception {
+    private void assertRestoresCluster(
+            Minio minio, List<List<String>> contents, String backup, Moment backedUp)
+            throws Exception {
         ObjectStore store = minio.store(Minio.BUCKET, "here/");
         List<ObjectStore.Listed> objects = store.list("", "", ObjectStore.LIST_MAX);
         String oldFolder = objects.getFirst().name().replaceFirst("/.*", "/");
@@ -132,10 +136,12 @@ class ArchivedClusterTest {
                             cluster.tool("admin", "archive", "--json").contains("\"Manifest\""));
 
             assertThat(cluster.tool("admin", "restore-cluster", "--from", PLACE))
-                    .contains("Restored 4 tables");
+                    .contains("Restored 4 tables and 1 backup");
 
             assertThat(List.of(AccountContents.of(client), AccountContents.of(other)))
                     .isEqualTo(contents);
+            AccountContents.restore(client, backup, "nightly");
+            assertThat(scan(client, "nightly")).isEqualTo(backedUp.items());
             assertThat(store.list(oldFolder, "", ObjectStore.LIST_MAX)).isEqualTo(objects);
         } finally {
             cluster.stop();

@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin;
 
 import dev.stator.core.agenda.Agenda;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.backups.BackupAdmin;
 import dev.stator.core.autoadmin.cleanup.EndedGroupsFeed;
 import dev.stator.core.autoadmin.cleanup.Reconciler;
 import dev.stator.core.autoadmin.context.AdminContext;
@@ -68,6 +69,7 @@ final class Tenure {
     private final JobAdmin jobs;
     private final RecoveryAdmin recovery;
     private final ThrottlingAdmin throttling;
+    private final BackupAdmin backups;
     private final DisasterAdmin disaster;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
@@ -84,7 +86,8 @@ final class Tenure {
         splits = new SplitCoordinator(context);
         relocation = new Relocation(context, splits.findings());
         nodes = new NodeAdmin(context, splits, archive, surroundings.founders());
-        disaster = new DisasterAdmin(context, tables);
+        backups = new BackupAdmin(context, archive, tables);
+        disaster = new DisasterAdmin(context, tables, backups);
         transfers = new TransferAdmin(context, archive, tables);
         jobs =
                 new JobAdmin(
@@ -111,6 +114,7 @@ final class Tenure {
             splits.changed(record);
             tables.changed(record);
             jobs.changed(record);
+            backups.changed(record);
         }
 
         @Override
@@ -163,6 +167,7 @@ final class Tenure {
         relocation.advance();
         transfers.tick();
         jobs.advance();
+        backups.tick();
 
         leaderChanges.tell(context);
         context.journal().tick(relocation.takesSystemGroupFrom(self));
@@ -188,6 +193,7 @@ final class Tenure {
             case AdminRequest.AboutRecovery about -> recovery.request(about, reply);
             case AdminRequest.RestoreCluster restore -> disaster.request(restore, reply);
             case AdminRequest.AboutTransfers about -> transfers.request(about, reply);
+            case AdminRequest.AboutBackups about -> backups.request(about, reply);
             case AdminRequest.AboutJobs about -> jobs.request(about, reply);
         }
     }
@@ -250,6 +256,7 @@ final class Tenure {
                 && context.tasks().queued() == 0
                 && tables.isQuiet()
                 && jobs.isQuiet()
+                && backups.isQuiet()
                 && splits.isQuiet()
                 && archive.isQuiet()
                 && relocation.isQuiet();

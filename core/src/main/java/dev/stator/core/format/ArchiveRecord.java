@@ -45,16 +45,15 @@ public sealed interface ArchiveRecord {
      * settledMicros} has an LSN above this one, in this group or in a later child.
      *
      * @param range what splits have left of the group's range at the LSN
-     * @param isLast whether the group ends here, because its table is deleted
+     * @param demand the last demand that the node had heard before the mark, or zero. So every
+     *     write that was acknowledged before that demand has an LSN up to this one
      */
     record Mark(
-            GroupId group,
-            TableId table,
-            long lsn,
-            KeyRange range,
-            long settledMicros,
-            boolean isLast)
-            implements ArchiveRecord {}
+            GroupId group, TableId table, long lsn, KeyRange range, long settledMicros, long demand)
+            implements ArchiveRecord {
+        /** The demand of a mark after which no change follows, because the table is deleted. */
+        public static final long LAST = Long.MAX_VALUE;
+    }
 
     /**
      * The next items of a base at the LSN, in the order of their keys. A base may be given up after

@@ -271,9 +271,9 @@ public final class StorageShard {
     }
 
     /** Gives the spool the marks of the shard's leaders; see {@link Marks#markAll}. */
-    public void mark(long wantedMicros, long now) {
+    public void mark(long wantedMicros, long demand, long now) {
         shard.beginEvent(now);
-        replicas.markAll(wantedMicros);
+        replicas.markAll(wantedMicros, demand);
     }
 
     /** Takes the present orders for bases of the shard's groups. */

@@ -1,6 +1,7 @@
 package dev.stator.core.operations;
 
 import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.BatchGetItemRequest;
 import dev.stator.core.operations.api.BatchWriteItemRequest;
@@ -55,6 +56,7 @@ import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
 import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
+import dev.stator.core.operations.backups.BackupOperations;
 import dev.stator.core.operations.backups.ContinuousBackups;
 import dev.stator.core.operations.backups.JobOperations;
 import dev.stator.core.operations.backups.RestoreOperations;
@@ -174,6 +176,7 @@ public final class Operations {
             case ImportTableRequest load -> TransferOperations.importTable(load, context);
             case DescribeTransferRequest describe -> TransferOperations.describe(describe, context);
             case ListTransfersRequest list -> TransferOperations.list(list, context);
+            case BackupRequest about -> BackupOperations.start(about, context);
             case ListJobsRequest _ -> JobOperations.list(context);
             case CancelJobRequest cancel -> JobOperations.cancel(cancel, context);
         }

@@ -34,11 +34,7 @@ final class UnbuiltOperations {
     private void start() {
         String resource = request.resource().orElse("");
         switch (request.operation()) {
-            case LIST_BACKUPS, LIST_GLOBAL_TABLES -> answer(Optional.empty());
-            case DESCRIBE_BACKUP, DELETE_BACKUP, RESTORE_TABLE_FROM_BACKUP -> {
-                checkArn(resource, "Backup", "/backup/");
-                fail(new ApiError.BackupNotFound("Backup not found: " + resource));
-            }
+            case LIST_GLOBAL_TABLES -> answer(Optional.empty());
             case DESCRIBE_GLOBAL_TABLE,
                     UPDATE_GLOBAL_TABLE,
                     DESCRIBE_GLOBAL_TABLE_SETTINGS,
@@ -62,7 +58,6 @@ final class UnbuiltOperations {
                             fail(
                                     new ApiError.Validation(
                                             Messages.noSuchIndex(request.indexName().orElse("")))));
-            case CREATE_BACKUP -> ofBackedUpTable(table -> fail(backupsUnavailable()));
             default -> throw new IllegalArgumentException("built: " + request.operation());
         }
     }
@@ -73,12 +68,6 @@ final class UnbuiltOperations {
                 "DynamoDB global tables version 2017.11.29 is not supported. We recommend using"
                         + " DynamoDB global tables version 2019.11.21, instead of version"
                         + " 2017.11.29 (Legacy).");
-    }
-
-    private static void checkArn(String arn, String what, String part) {
-        if (!arn.startsWith("arn:") || !arn.contains(part)) {
-            throw ApiException.validation("Invalid " + what + " ARN");
-        }
     }
 
     private void answer(Optional<String> tableName) {
@@ -105,25 +94,6 @@ final class UnbuiltOperations {
     private void ofTable(String given, Consumer<TableDescriptor> then) {
         String name = ControlPlane.tableName(context, given);
         ControlPlane.call(context, new AdminRequest.DescribeTable(context.accountId(), name), then);
-    }
-
-    /** The same for operations about backups, which have an error of their own. */
-    private void ofBackedUpTable(Consumer<TableDescriptor> then) {
-        String name = ControlPlane.tableName(context, request.tableName().orElse(""));
-        ControlPlane.call(
-                context,
-                new AdminRequest.DescribeTable(context.accountId(), name),
-                then,
-                error ->
-                        fail(
-                                error instanceof ApiError.ResourceNotFound
-                                        ? new ApiError.TableNotFound("Table not found: " + name)
-                                        : error));
-    }
-
-    private static ApiError backupsUnavailable() {
-        return new ApiError.ContinuousBackupsUnavailable(
-                "Backups have not yet been enabled for this table");
     }
 
     private void listContributorInsights() {

@@ -117,6 +117,7 @@ final class AdminCodec {
             case AdminRequest.AboutRecovery about -> RecoveryCodec.write(writer, about);
             case AdminRequest.RestoreCluster restore -> ClusterRestoreCodec.write(writer, restore);
             case AdminRequest.AboutTransfers about -> TransferCodec.write(writer, about);
+            case AdminRequest.AboutBackups about -> BackupCodec.write(writer, about);
             case AdminRequest.AboutJobs about -> RecoveryCodec.write(writer, about);
             case AdminRequest.AboutThrottling about -> ThrottlingCodec.write(writer, about);
             case AdminRequest.AboutStreamResource about -> write(writer, about);
@@ -240,6 +241,7 @@ final class AdminCodec {
             case TransferCodec.START -> TransferCodec.readStart(reader);
             case TransferCodec.LIST -> TransferCodec.readList(reader);
             case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readRequest(reader);
+            case BackupCodec.REQUEST -> BackupCodec.readRequest(reader);
             default ->
                     RecoveryCodec.isRequest(kind)
                             ? RecoveryCodec.readRequest(kind, reader)
@@ -279,6 +281,7 @@ final class AdminCodec {
             case AdminResponse.Recovery recovery -> RecoveryCodec.write(writer, recovery);
             case AdminResponse.ClusterPlan plan -> ClusterRestoreCodec.write(writer, plan);
             case AdminResponse.Transfers transfers -> TransferCodec.write(writer, transfers);
+            case AdminResponse.Backups backups -> BackupCodec.write(writer, backups);
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
             case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
             case AdminResponse.Archive(var archive) -> writeArchive(writer, archive);
@@ -348,6 +351,7 @@ final class AdminCodec {
             case RecoveryCodec.RECOVERY -> RecoveryCodec.readRecovery(reader);
             case ClusterRestoreCodec.RESPONSE -> ClusterRestoreCodec.readResponse(reader);
             case TransferCodec.TRANSFERS -> TransferCodec.readTransfers(reader);
+            case BackupCodec.BACKUPS -> BackupCodec.readBackups(reader);
             case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
             case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readResponse(reader);
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));

@@ -223,6 +223,21 @@ public sealed interface AdminMessage extends Message {
                 int limit)
                 implements AboutTransfers, ReadOnly {}
 
+        /** A request about backups. Its answer lists them, and is empty for one that is missing. */
+        sealed interface AboutBackups extends AdminRequest {}
+
+        record CreateBackup(String accountId, String tableName, String name)
+                implements AboutBackups {}
+
+        record DescribeBackup(Backup.Key key) implements AboutBackups, ReadOnly {}
+
+        record ListBackups(String accountId, BackupQuery query) implements AboutBackups, ReadOnly {}
+
+        record DeleteBackup(Backup.Key key) implements AboutBackups {}
+
+        /** Its answer is the new table, unless the backup is missing. */
+        record RestoreBackup(Backup.Key key, TableDescriptor target) implements AboutBackups {}
+
         /** A request about jobs. Its answer lists them. */
         sealed interface AboutJobs extends AdminRequest {}
 
@@ -415,6 +430,16 @@ public sealed interface AdminMessage extends Message {
         record Transfers(List<Transfer> transfers, boolean more) implements AdminResponse {
             public Transfers {
                 transfers = List.copyOf(transfers);
+            }
+        }
+
+        record Backups(List<Backup> backups, boolean more) implements AdminResponse {
+            public Backups {
+                backups = List.copyOf(backups);
+            }
+
+            public static Backups of(Optional<Backup> backup) {
+                return new Backups(backup.stream().toList(), false);
             }
         }
 

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param windows one for each table that has a restorable moment, in the order of the tables
  * @param findings the most recent ones, at most {@link #FINDINGS_MAX}, the oldest first
  * @param wantedBases the groups that have no whole chain
+ * @param moments is not sent to other nodes
  */
 public record ArchiveStatus(
         long epoch,
@@ -28,8 +29,32 @@ public record ArchiveStatus(
         List<Window> windows,
         List<Finding> findings,
         List<GroupId> wantedBases,
-        Check check) {
+        Check check,
+        ArchivedMoments moments) {
     public static final int FINDINGS_MAX = 100;
+
+    public ArchiveStatus(
+            long epoch,
+            long token,
+            State state,
+            String lastError,
+            Manifest manifest,
+            List<Window> windows,
+            List<Finding> findings,
+            List<GroupId> wantedBases,
+            Check check) {
+        this(
+                epoch,
+                token,
+                state,
+                lastError,
+                manifest,
+                windows,
+                findings,
+                wantedBases,
+                check,
+                ArchivedMoments.NONE);
+    }
 
     public ArchiveStatus {
         windows = List.copyOf(windows);

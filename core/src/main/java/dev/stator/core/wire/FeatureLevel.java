@@ -8,6 +8,7 @@ import dev.stator.core.wire.Message.PartitionCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What the nodes of a cluster write and send, as a number that only rises. While versions of the
@@ -102,7 +103,7 @@ public final class FeatureLevel {
     /** Nodes spool for the archive, and auto-admin gives them orders. */
     public static final int ARCHIVE = 9;
 
-    /** Tables have point-in-time recovery, and jobs restore them. */
+    /** Tables have point-in-time recovery and backups, and jobs restore them. */
     public static final int RESTORES = 9;
 
     /** Requests can be throttled, and the system group stores the setting for it. */
@@ -208,7 +209,12 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
             case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
             case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
+            case AdminRequest.ListBackups _,
+                    AdminRequest.DescribeBackup _,
+                    AdminRequest.DeleteBackup _ ->
+                    AdminResponse.Backups.of(Optional.empty());
             case AdminRequest.AboutRecovery _,
+                    AdminRequest.AboutBackups _,
                     AdminRequest.RestoreCluster _,
                     AdminRequest.AboutJobs _ ->
                     new AdminResponse.Failed(NO_RESTORES_YET);

@@ -241,6 +241,7 @@ final class MessageLevels {
                     AdminRequest.ListJobs _,
                     AdminRequest.StartTransfer _,
                     AdminRequest.ListTransfers _,
+                    AdminRequest.AboutBackups _,
                     AdminRequest.CancelJob _ ->
                     FeatureLevel.RESTORES;
             case AdminRequest.DescribeThrottling _, AdminRequest.ChangeThrottling _ ->
@@ -294,7 +295,7 @@ final class MessageLevels {
             case AdminResponse.Recovery _, AdminResponse.ClusterPlan _, AdminResponse.Jobs _ ->
                     FeatureLevel.RESTORES;
             case AdminResponse.ThrottlingInForce _ -> FeatureLevel.THROTTLING;
-            case AdminResponse.Transfers _ -> FeatureLevel.RESTORES;
+            case AdminResponse.Transfers _, AdminResponse.Backups _ -> FeatureLevel.RESTORES;
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;

@@ -240,6 +240,7 @@ public final class SmallWorld {
     private long delivered;
     private long lastCall;
     public long nowMillis;
+    public long wallAheadMillis;
 
     public SmallWorld(long seed) {
         this(seed, StreamPeriods.DEFAULT);
@@ -300,7 +301,7 @@ public final class SmallWorld {
     }
 
     public long wallMillis() {
-        return WALL_MILLIS + nowMillis;
+        return WALL_MILLIS + nowMillis + wallAheadMillis;
     }
 
     // ---- Network

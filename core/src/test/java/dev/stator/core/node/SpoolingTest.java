@@ -139,13 +139,13 @@ class SpoolingTest {
         group.nodes.forEach(node -> assertHasAllUpTo(node, lsn));
         assertThat(spool(leader).all(Mark.class))
                 .singleElement()
-                .extracting(Mark::lsn, Mark::settledMicros, Mark::isLast)
-                .containsExactly(lsn, nowMicros, true);
+                .extracting(Mark::lsn, Mark::settledMicros, Mark::demand)
+                .containsExactly(lsn, nowMicros, Mark.LAST);
     }
 
     private List<Mark> markAll() {
         List<Mark> marks = new ArrayList<>();
-        group.nodes.forEach(node -> node.after(0, shard -> shard.mark(77, group.nowNanos)));
+        group.nodes.forEach(node -> node.after(0, shard -> shard.mark(77, 5, group.nowNanos)));
         group.runFor(1);
         for (ModelNode node : group.nodes) {
             spool(node).flush();
@@ -161,8 +161,8 @@ class SpoolingTest {
         long lsn = group.committedLsn();
         assertThat(markAll())
                 .singleElement()
-                .extracting(Mark::lsn, Mark::range, Mark::settledMicros, Mark::isLast)
-                .containsExactly(lsn, KeyRange.ALL, 77L, false);
+                .extracting(Mark::lsn, Mark::range, Mark::settledMicros, Mark::demand)
+                .containsExactly(lsn, KeyRange.ALL, 77L, 5L);
         group.runFor(100);
         assertThat(group.committedLsn()).isEqualTo(lsn);
     }

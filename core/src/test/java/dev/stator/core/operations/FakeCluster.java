@@ -535,6 +535,7 @@ final class FakeCluster {
                 case AdminRequest.AboutRecovery _,
                         AdminRequest.RestoreCluster _,
                         AdminRequest.AboutTransfers _,
+                        AdminRequest.AboutBackups _,
                         AdminRequest.AboutJobs _ ->
                         FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutNodes _, AdminRequest.DescribeArchive _ ->

@@ -22,7 +22,6 @@ class UnbuiltOperationsTest {
     /** What these answer is that there is nothing. */
     private static final Set<Operation> ANSWERING =
             EnumSet.of(
-                    Operation.LIST_BACKUPS,
                     Operation.LIST_GLOBAL_TABLES,
                     Operation.LIST_CONTRIBUTOR_INSIGHTS,
                     Operation.DESCRIBE_KINESIS_STREAMING_DESTINATION,
@@ -57,20 +56,6 @@ class UnbuiltOperationsTest {
     }
 
     @Test
-    void backupsHaveAnErrorOfTheirOwnForMissingTables() {
-        UnbuiltRequest backup =
-                new UnbuiltRequest(
-                        Operation.CREATE_BACKUP,
-                        Optional.of("Absent"),
-                        Optional.empty(),
-                        Optional.empty(),
-                        false);
-
-        assertThat(cluster.refuse(backup))
-                .isEqualTo(new ApiError.TableNotFound("Table not found: Absent"));
-    }
-
-    @Test
     void itIsSaidInTheWordsOfTheService() {
         assertThat(cluster.refuse(request(Operation.CREATE_GLOBAL_TABLE, true)).message())
                 .startsWith(
@@ -90,8 +75,7 @@ class UnbuiltOperationsTest {
                         "Table is not in a valid state to enable Kinesis Streaming Destination:"
                                 + " KinesisStreamingDestination must be ACTIVE to perform DISABLE"
                                 + " operation.");
-        assertThat(cluster.refuse(request(Operation.DESCRIBE_BACKUP, false)).message())
-                .isEqualTo("Invalid Backup ARN");
+
         UnbuiltRequest autoScaling =
                 new UnbuiltRequest(
                         Operation.DESCRIBE_TABLE_REPLICA_AUTO_SCALING,

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Described {
     private static final Set<Class<?>> NOT_LOOKED_INTO =
             Set.of(
+                    ArchivedMoments.class,
                     StoreValue.class,
                     TableDescriptor.class,
                     TableSchema.class,
@@ -101,6 +102,7 @@ final class Described {
     private static boolean isUnsaid(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
                 || Waiter.NONE.equals(value)
+                || ArchivedMoments.NONE.equals(value)
                 || (List.of("recovery", "restore", "restored").contains(name) && value == null)
                 || (name.equals("rack") && "".equals(value))
                 || (name.equals("indexUnits") && List.of().equals(value))

@@ -142,6 +142,7 @@ final class RandomMessages {
             case "TableDescriptor" -> table();
             case "TableSchema" -> table().schema();
             case "StreamDescriptor" -> stream();
+            case "ArchivedMoments" -> ArchivedMoments.NONE; // It is not sent.
             case "Placement" -> SecondaryIndex.Placement.NONE;
             case "IndexKeySchema" -> indexKey();
             case "Projection" ->

@@ -23,6 +23,15 @@ public record Restore(
     /** The archive of another cluster has the source at the moment. */
     public record OldCluster(OldEpoch old) implements Origin {}
 
+    /**
+     * A backup keeps the source at the moment.
+     *
+     * @param epoch the one that has the moment
+     * @param old empty for the cluster's own archive
+     */
+    public record FromBackup(String backupId, long epoch, Optional<OldEpoch> old)
+            implements Origin {}
+
     /** A restore from the cluster's own archive. */
     public Restore(TableId source, String sourceName, long atMillis, Phase phase) {
         this(source, sourceName, atMillis, phase, new PointInTime());
@@ -35,7 +44,17 @@ public record Restore(
 
     /** Returns the archive that has the source, unless that is the cluster's own. */
     public Optional<OldEpoch> old() {
-        return origin instanceof OldCluster(OldEpoch old) ? Optional.of(old) : Optional.empty();
+        return switch (origin) {
+            case OldCluster(OldEpoch old) -> Optional.of(old);
+            case FromBackup backup -> backup.old();
+            case PointInTime _, Import _ -> Optional.empty();
+        };
+    }
+
+    public Optional<String> backupId() {
+        return origin instanceof FromBackup backup
+                ? Optional.of(backup.backupId())
+                : Optional.empty();
     }
 
     public boolean isImport() {

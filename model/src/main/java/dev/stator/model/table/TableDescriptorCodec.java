@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -354,6 +355,14 @@ public final class TableDescriptorCodec {
             case Restore.PointInTime _ -> restore;
             case Restore.OldCluster(OldEpoch old) -> restore.record("OldCluster", old.write());
             case Restore.Import _ -> restore.record("Import", new FieldWriter());
+            case Restore.FromBackup backup -> {
+                FieldWriter fields =
+                        new FieldWriter()
+                                .string("Id", backup.backupId())
+                                .number("Epoch", backup.epoch());
+                backup.old().ifPresent(old -> fields.record("OldCluster", old.write()));
+                yield restore.record("Backup", fields);
+            }
         };
     }
 
@@ -363,6 +372,15 @@ public final class TableDescriptorCodec {
         }
         if (restore.has("Import")) {
             return new Restore.Import();
+        }
+        if (restore.has("Backup")) {
+            FieldReader backup = restore.record("Backup");
+            return new Restore.FromBackup(
+                    backup.string("Id"),
+                    backup.number("Epoch"),
+                    backup.has("OldCluster")
+                            ? Optional.of(OldEpoch.read(backup.record("OldCluster")))
+                            : Optional.empty());
         }
         return new Restore.PointInTime();
     }

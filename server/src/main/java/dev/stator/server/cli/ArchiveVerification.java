@@ -1,12 +1,18 @@
 package dev.stator.server.cli;
 
+import dev.stator.core.autoadmin.context.OldArchivePort.OldBackup;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
 import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.format.StoredItem;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.State;
+import dev.stator.core.wire.Contents;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.archive.OldPlaces;
 import dev.stator.server.config.ArchiveKeyFile;
@@ -20,6 +26,10 @@ import dev.stator.storage.archive.old.Inventory;
 import dev.stator.storage.archive.old.Moments;
 import dev.stator.storage.archive.old.OldArchive;
 import dev.stator.storage.archive.old.Place;
+import dev.stator.storage.archive.read.ArchiveReader;
+import dev.stator.storage.archive.read.ArchivedItem;
+import dev.stator.storage.archive.read.ArchivedItems;
+import dev.stator.storage.archive.read.NotRestorableException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -32,8 +42,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The part of {@code stator verify} that checks an archive. It needs no cluster, and the archive's
- * own cluster may be running.
+ * The part of {@code stator verify} that checks an archive, or one backup in it. It needs no
+ * cluster, and the archive's own cluster may be running.
  */
 final class ArchiveVerification {
     private static final long MEMORY_BYTES = 64 << 20;
@@ -67,6 +77,9 @@ final class ArchiveVerification {
                     .build();
     private final OptionSpec cluster =
             text("--cluster", "ID", "The cluster, if the archive has several.").build();
+    private final OptionSpec backup =
+            text("--backup", "BACKUP", "Read only the backups with this ARN or name, item by item.")
+                    .build();
 
     ArchiveVerification(Console console) {
         this.console = console;
@@ -80,7 +93,7 @@ final class ArchiveVerification {
     }
 
     private List<OptionSpec> options() {
-        return List.of(place, endpoint, keyFile, cluster);
+        return List.of(place, endpoint, keyFile, cluster, backup);
     }
 
     void addTo(CommandSpec spec) {
@@ -114,7 +127,10 @@ final class ArchiveVerification {
             OldEpoch old =
                     opened.find(Optional.ofNullable(cluster.getValue()), Optional.empty(), "");
             try (OldArchive archive = new OldArchive(opened, old, MEMORY_BYTES)) {
-                return verify(archive) ? ExitCode.OK : ExitCode.FAILED;
+                String wanted = backup.getValue();
+                boolean isSound =
+                        wanted == null ? verify(archive) : verifyBackups(wanted, archive, places);
+                return isSound ? ExitCode.OK : ExitCode.FAILED;
             }
         } catch (WrongKeyException e) {
             return console.fail(
@@ -181,6 +197,14 @@ final class ArchiveVerification {
             String state = entry.state() == State.LOST ? "lost" : "whole";
             String what;
             switch (planned) {
+                case OldBackup old -> {
+                    if (entry.state() == State.LEFT_OUT) {
+                        state = "left out";
+                    } else if (!placeOf(old).equals(summary.old())) {
+                        state = "elsewhere";
+                    }
+                    what = nameOf(entry) + (entry.detail().isEmpty() ? "" : ": " + entry.detail());
+                }
                 case OldTable(var _, TableRecord record) -> {
                     Moments moments = inventory.momentsOf(record);
                     if (entry.state() == State.LEFT_OUT) {
@@ -213,6 +237,85 @@ final class ArchiveVerification {
                                         ? ", but for what is lost"
                                         : ""));
         return isSound;
+    }
+
+    private static OldEpoch placeOf(OldBackup old) {
+        return old.backup().moment().flatMap(TableMoment::old).orElseThrow();
+    }
+
+    private static String nameOf(Entry entry) {
+        return "backup %s of %s%s"
+                .formatted(
+                        entry.backupName().orElseThrow(),
+                        entry.tableName(),
+                        entry.latestMillis() == 0
+                                ? ""
+                                : ", " + Instant.ofEpochMilli(entry.latestMillis()));
+    }
+
+    /** Reads the backups of a name or an ARN as their restores would. */
+    private boolean verifyBackups(String wanted, OldArchive archive, Place.Opener places)
+            throws IOException {
+        List<OldBackup> chosen =
+                read(archive, view -> new Inventory(view, MEMORY_BYTES).backups()).stream()
+                        .filter(old -> isNamed(old.backup(), wanted))
+                        .toList();
+        if (chosen.isEmpty()) {
+            throw new IOException(
+                    "the archive has no backup '"
+                            + wanted
+                            + "'. Without --backup, the command lists them");
+        }
+        say(ROW.formatted("state", "account", "what"));
+        boolean isSound = true;
+        for (OldBackup old : chosen) {
+            Entry entry = old.entry();
+            String state = entry.state() == State.LEFT_OUT ? "left out" : "whole";
+            String detail = entry.detail();
+            try {
+                detail = entry.state() == State.LEFT_OUT ? detail : readItems(old, archive, places);
+            } catch (NotRestorableException e) {
+                state = "lost";
+                detail = e.getMessage();
+            }
+            isSound &= state.equals("whole");
+            say(ROW.formatted(state, entry.accountId(), nameOf(entry) + ": " + detail));
+        }
+        archive.view().orElseThrow().damage().forEach(damage -> say("damage    " + damage));
+        return isSound;
+    }
+
+    private static boolean isNamed(Backup backup, String wanted) {
+        Backup.Key key = backup.key();
+        return backup.name().equals(wanted)
+                || wanted.endsWith(
+                        ":%s:table/%s/backup/%s"
+                                .formatted(key.accountId(), key.tableName(), key.id()));
+    }
+
+    private String readItems(OldBackup old, OldArchive archive, Place.Opener places)
+            throws IOException {
+        TableMoment moment = old.backup().moment().orElseThrow();
+        OldEpoch where = placeOf(old);
+        if (where.equals(archive.view().orElseThrow().old())) {
+            return read(archive, view -> count(view, moment));
+        }
+        try (OldArchive other = new OldArchive(places.open(where.place()), where, MEMORY_BYTES)) {
+            return read(other, view -> count(view, moment));
+        }
+    }
+
+    private String count(OldArchive.View view, TableMoment moment) throws IOException {
+        ArchivedItems items =
+                new ArchiveReader(view.epoch(), MEMORY_BYTES)
+                        .at(moment.table(), KeyRange.ALL, moment.atMicros());
+        Contents read = Contents.NONE;
+        for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            read = read.plusOne(StoredItem.parse(item.item().unsafeArray()).sizeBytes());
+            long count = read.itemCount();
+            showProgress(() -> "reading the backup: " + count + " items");
+        }
+        return "%d items, %d bytes".formatted(read.itemCount(), read.sizeBytes());
     }
 
     private void say(String line) {

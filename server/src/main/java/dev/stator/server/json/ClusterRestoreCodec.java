@@ -127,6 +127,7 @@ final class ClusterRestoreCodec {
         out.writeStringProperty("Key", entry.key());
         out.writeStringProperty("Account", entry.accountId());
         out.writeStringProperty("Table", entry.tableName());
+        entry.backupName().ifPresent(name -> out.writeStringProperty("Backup", name));
         if (entry.latestMillis() != 0) {
             out.writeStringProperty("Latest", time(entry.latestMillis()));
         }

@@ -3,9 +3,12 @@ package dev.stator.server.json;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ArchiveResponse;
+import dev.stator.core.operations.api.BackupRequest;
+import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.BatchGetItemResponse;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
+import dev.stator.core.operations.api.CreateBackupResponse;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.DeleteItemResponse;
 import dev.stator.core.operations.api.DeleteResourcePolicyResponse;
@@ -25,6 +28,7 @@ import dev.stator.core.operations.api.GetResourcePolicyResponse;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.GroupsResponse;
 import dev.stator.core.operations.api.JobsResponse;
+import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.ListStreamsResponse;
 import dev.stator.core.operations.api.ListTablesResponse;
 import dev.stator.core.operations.api.ListTagsOfResourceResponse;
@@ -74,6 +78,7 @@ final class OperationCodecs {
         addStatements();
         addTables();
         addRecovery();
+        addBackups();
         addTransfers();
         addTagsAndPolicies();
         addStreams();
@@ -247,6 +252,34 @@ final class OperationCodecs {
                 ClusterRestoreCodec::write);
         add(Operation.LIST_JOBS, JobsCodec::readList, JobsResponse.class, JobsCodec::write);
         add(Operation.CANCEL_JOB, JobsCodec::readCancel, JobsResponse.class, JobsCodec::write);
+    }
+
+    private void addBackups() {
+        add(
+                Operation.CREATE_BACKUP,
+                BackupsCodec::readCreate,
+                CreateBackupResponse.class,
+                BackupsCodec::writeCreated);
+        add(
+                Operation.DESCRIBE_BACKUP,
+                in -> new BackupRequest.Describe(BackupsCodec.readArn(in)),
+                BackupResponse.class,
+                BackupsCodec::writeDescription);
+        add(
+                Operation.DELETE_BACKUP,
+                in -> new BackupRequest.Delete(BackupsCodec.readArn(in)),
+                BackupResponse.class,
+                BackupsCodec::writeDescription);
+        add(
+                Operation.LIST_BACKUPS,
+                BackupsCodec::readList,
+                ListBackupsResponse.class,
+                BackupsCodec::writeList);
+        add(
+                Operation.RESTORE_TABLE_FROM_BACKUP,
+                RestoreCodec::readFromBackup,
+                RestoreTableResponse.class,
+                RestoreCodec::write);
     }
 
     private void addTransfers() {

@@ -1,5 +1,6 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.GlobalSecondaryIndex;
 import dev.stator.core.operations.api.LocalSecondaryIndex;
 import dev.stator.core.operations.api.OnDemandThroughput;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** RestoreTableToPointInTime, and RestoreArchivedTable of operators. */
+/** RestoreTableToPointInTime, RestoreTableFromBackup, and RestoreArchivedTable of operators. */
 final class RestoreCodec {
 
     private static final StringMember TARGET = new StringMember("targetTableName", 3, 255, true);
@@ -35,6 +36,32 @@ final class RestoreCodec {
         }
         in.endRequest();
         return parts.toRequest();
+    }
+
+    static BackupRequest readFromBackup(RequestReader in) {
+        Parts parts = new Parts();
+        String arn = null;
+        in.beginRequest();
+        String member;
+        while ((member = in.nextMember()) != null) {
+            if (member.equals("BackupArn")) {
+                arn = in.string();
+            } else {
+                parts.readOfTarget(member, in);
+            }
+        }
+        in.endRequest();
+        Violations violations = new Violations();
+        checkTarget(parts.target, violations);
+        if (arn == null) {
+            violations.addNull("backupArn");
+        }
+        violations.addAll(parts.ofOverrides);
+        violations.throwIfAny();
+        return new BackupRequest.RestoreTable(
+                Objects.requireNonNull(arn),
+                Objects.requireNonNull(parts.target),
+                parts.overrides());
     }
 
     static RestoreArchivedTableRequest readArchived(RequestReader in) {
@@ -102,9 +129,15 @@ final class RestoreCodec {
             switch (member) {
                 case "SourceTableName" -> sourceName = in.string();
                 case "SourceTableArn" -> sourceArn = in.string();
-                case "TargetTableName" -> target = in.string();
                 case "RestoreDateTime" -> atMillis = in.timeMillisRoundedDown();
                 case "UseLatestRestorableTime" -> usesLatest = in.bool();
+                default -> readOfTarget(member, in);
+            }
+        }
+
+        void readOfTarget(String member, RequestReader in) {
+            switch (member) {
+                case "TargetTableName" -> target = in.string();
                 case "BillingModeOverride" ->
                         mode =
                                 MemberConstraints.BILLING_MODE_OVERRIDE.check(
@@ -147,6 +180,14 @@ final class RestoreCodec {
                         "Invalid Request: Must provide exactly one of: sourceTableArn, sourceTableName");
             }
             checkTime();
+            return new RestoreTableToPointInTimeRequest(
+                    source,
+                    Objects.requireNonNull(target),
+                    Optional.ofNullable(atMillis),
+                    overrides());
+        }
+
+        RestoreOverrides overrides() {
             if (hasVectorIndexes) {
                 throw Refusal.unsupported("VectorIndexOverride");
             }
@@ -155,16 +196,12 @@ final class RestoreCodec {
                             Optional.ofNullable(provisioned),
                             Optional.ofNullable(onDemand),
                             Optional.empty());
-            return new RestoreTableToPointInTimeRequest(
-                    source,
-                    Objects.requireNonNull(target),
-                    Optional.ofNullable(atMillis),
-                    new RestoreOverrides(
-                            mode,
-                            throughput,
-                            Optional.ofNullable(localIndexes),
-                            Optional.ofNullable(globalIndexes),
-                            Optional.ofNullable(sse)));
+            return new RestoreOverrides(
+                    mode,
+                    throughput,
+                    Optional.ofNullable(localIndexes),
+                    Optional.ofNullable(globalIndexes),
+                    Optional.ofNullable(sse));
         }
 
         private void checkTime() {

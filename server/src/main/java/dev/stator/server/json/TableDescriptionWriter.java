@@ -41,7 +41,8 @@ final class TableDescriptionWriter {
         table.provisionedThroughput().ifPresent(units -> writeProvisioned(units, out));
         table.restoreSummary().ifPresent(summary -> writeRestore(summary, out));
         table.sseDescription().ifPresent(sse -> writeSse(sse, out));
-        table.streamSpecification().ifPresent(stream -> writeStream(stream, out));
+        table.streamSpecification()
+                .ifPresent(stream -> writeStream("StreamSpecification", stream, out));
         StringsWriter.writeOptional("TableArn", table.tableArn(), out);
         table.tableClassSummary().ifPresent(summary -> writeTableClass(summary, out));
         StringsWriter.writeOptional("TableId", table.tableId(), out);
@@ -94,11 +95,15 @@ final class TableDescriptionWriter {
     /** A table that is billed on demand is described with zero units, and was asked for none. */
     private static void writeAsked(ProvisionedThroughputDescription units, JsonGenerator out) {
         if (units.readCapacityUnits() > 0) {
-            out.writeObjectPropertyStart("ProvisionedThroughput");
-            out.writeNumberProperty("ReadCapacityUnits", units.readCapacityUnits());
-            out.writeNumberProperty("WriteCapacityUnits", units.writeCapacityUnits());
-            out.writeEndObject();
+            writeUnits(units, out);
         }
+    }
+
+    static void writeUnits(ProvisionedThroughputDescription units, JsonGenerator out) {
+        out.writeObjectPropertyStart("ProvisionedThroughput");
+        out.writeNumberProperty("ReadCapacityUnits", units.readCapacityUnits());
+        out.writeNumberProperty("WriteCapacityUnits", units.writeCapacityUnits());
+        out.writeEndObject();
     }
 
     private static void writeDefinitions(List<AttributeDefinition> definitions, JsonGenerator out) {
@@ -209,7 +214,7 @@ final class TableDescriptionWriter {
         index.warmThroughput().ifPresent(warm -> writeWarm(warm, out));
     }
 
-    private static void writeProjection(IndexProjection projection, JsonGenerator out) {
+    static void writeProjection(IndexProjection projection, JsonGenerator out) {
         out.writeObjectPropertyStart("Projection");
         projection
                 .nonKeyAttributes()
@@ -220,8 +225,8 @@ final class TableDescriptionWriter {
         out.writeEndObject();
     }
 
-    private static void writeStream(StreamSpecification stream, JsonGenerator out) {
-        out.writeObjectPropertyStart("StreamSpecification");
+    static void writeStream(String name, StreamSpecification stream, JsonGenerator out) {
+        out.writeObjectPropertyStart(name);
         out.writeBooleanProperty("StreamEnabled", stream.streamEnabled());
         stream.streamViewType()
                 .ifPresent(type -> out.writeStringProperty("StreamViewType", type.name()));
@@ -232,11 +237,12 @@ final class TableDescriptionWriter {
         out.writeObjectPropertyStart("RestoreSummary");
         StringsWriter.writeTime("RestoreDateTime", summary.restoreMillis(), out);
         out.writeBooleanProperty("RestoreInProgress", true);
+        StringsWriter.writeOptional("SourceBackupArn", summary.sourceBackupArn(), out);
         out.writeStringProperty("SourceTableArn", summary.sourceTableArn());
         out.writeEndObject();
     }
 
-    private static void writeSse(SseDescription sse, JsonGenerator out) {
+    static void writeSse(SseDescription sse, JsonGenerator out) {
         out.writeObjectPropertyStart("SSEDescription");
         StringsWriter.writeOptional("KMSMasterKeyArn", sse.kmsMasterKeyArn(), out);
         sse.sseType().ifPresent(type -> out.writeStringProperty("SSEType", type.name()));
@@ -251,7 +257,7 @@ final class TableDescriptionWriter {
         out.writeEndObject();
     }
 
-    private static void writeOnDemand(OnDemandThroughput bounds, JsonGenerator out) {
+    static void writeOnDemand(OnDemandThroughput bounds, JsonGenerator out) {
         out.writeObjectPropertyStart("OnDemandThroughput");
         bounds.maxReadRequestUnits()
                 .ifPresent(units -> out.writeNumberProperty("MaxReadRequestUnits", units));

@@ -25,7 +25,6 @@ final class UnbuiltCodec {
     static UnbuiltRequest read(Operation operation, RequestReader in) {
         String tableName = null;
         String indexName = null;
-        String target = null;
         String resource = null;
         UnbuiltMembers members = new UnbuiltMembers();
         String resourceMember = resourceMember(operation);
@@ -37,7 +36,6 @@ final class UnbuiltCodec {
             switch (member) {
                 case "TableName" -> tableName = in.string();
                 case "IndexName" -> indexName = in.string();
-                case "TargetTableName" -> target = in.string();
                 default -> {
                     if (member.equals(resourceMember)) {
                         resource = in.string();
@@ -60,7 +58,6 @@ final class UnbuiltCodec {
         if (resourceMember.equals(GLOBAL_TABLE_NAME)) {
             checkLength("TableName", resource);
         }
-        checkLength("TableName", target);
         if (isOfInsights(operation)) {
             checkLength("IndexName", indexName);
         }
@@ -101,7 +98,6 @@ final class UnbuiltCodec {
     /** The member that says what an operation is about, where that is no TableName. */
     private static String resourceMember(Operation operation) {
         return switch (operation) {
-            case DESCRIBE_BACKUP, DELETE_BACKUP, RESTORE_TABLE_FROM_BACKUP -> "BackupArn";
             case CREATE_GLOBAL_TABLE,
                     DESCRIBE_GLOBAL_TABLE,
                     UPDATE_GLOBAL_TABLE,
@@ -119,9 +115,6 @@ final class UnbuiltCodec {
     /** The members that a request must have, TableName apart. */
     private static List<String> requiredMembers(Operation operation) {
         return switch (operation) {
-            case CREATE_BACKUP -> List.of("BackupName");
-            case RESTORE_TABLE_FROM_BACKUP -> List.of("TargetTableName", "BackupArn");
-
             case CREATE_GLOBAL_TABLE -> List.of("GlobalTableName", "ReplicationGroup");
             case UPDATE_GLOBAL_TABLE -> List.of("GlobalTableName", "ReplicaUpdates");
             case ENABLE_KINESIS_STREAMING_DESTINATION,
@@ -139,7 +132,7 @@ final class UnbuiltCodec {
 
     private static boolean requiresTable(Operation operation) {
         return switch (operation) {
-            case LIST_BACKUPS, LIST_GLOBAL_TABLES, LIST_CONTRIBUTOR_INSIGHTS -> false;
+            case LIST_GLOBAL_TABLES, LIST_CONTRIBUTOR_INSIGHTS -> false;
             default -> resourceMember(operation).isEmpty() || isKinesis(operation);
         };
     }
@@ -167,7 +160,6 @@ final class UnbuiltCodec {
 
     static void write(UnbuiltResponse response, JsonGenerator out) {
         switch (response.operation()) {
-            case LIST_BACKUPS -> writeNone("BackupSummaries", out);
             case LIST_GLOBAL_TABLES -> writeNone("GlobalTables", out);
             case LIST_CONTRIBUTOR_INSIGHTS -> writeNone("ContributorInsightsSummaries", out);
             case DESCRIBE_KINESIS_STREAMING_DESTINATION -> {

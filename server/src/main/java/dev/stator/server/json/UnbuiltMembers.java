@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnbuiltMembers {
     private static final Set<String> INTEGERS = Set.of("Limit", "MaxResults");
-    private static final StringMember BACKUP_NAME = new StringMember("backupName", 3, 255, true);
     private static final StringMember STREAM_ARN = new StringMember("streamArn", 37, 1024, false);
     private static final List<String> INSIGHTS_ACTIONS = List.of("ENABLE", "DISABLE");
     private static final List<String> INSIGHTS_MODES =
@@ -21,8 +20,6 @@ final class UnbuiltMembers {
     private final Violations violations = new Violations();
     private boolean enables;
     private int topK;
-    private long earliest = Long.MIN_VALUE;
-    private long latest = Long.MAX_VALUE;
 
     /** Whether something is to be switched on. */
     boolean enables() {
@@ -35,11 +32,6 @@ final class UnbuiltMembers {
      * @throws ApiException (validation)
      */
     void checkTogether() {
-        if (earliest > latest) {
-            throw ApiException.validation(
-                    "One or more parameter values were invalid: Time range lower bound must be less"
-                            + " than or equal to upper bound");
-        }
         if (topK > TOP_K_MAX) {
             throw ApiException.validation(
                     "Provided TopK value '"
@@ -64,9 +56,6 @@ final class UnbuiltMembers {
             }
             case "ContributorInsightsMode" ->
                     checkEnum("contributorInsightsMode", in.string(), INSIGHTS_MODES);
-            case "BackupName" -> BACKUP_NAME.check(in.string(), violations);
-            case "TimeRangeLowerBound" -> earliest = in.longInteger();
-            case "TimeRangeUpperBound" -> latest = in.longInteger();
             case "SearchVector" -> {
                 if (in.values().list().isEmpty()) {
                     violations.add(

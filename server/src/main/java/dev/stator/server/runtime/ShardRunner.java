@@ -322,9 +322,9 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     }
 
     @Override
-    public void mark(long wantedMicros, Runnable then) {
+    public void mark(long wantedMicros, long demand, Runnable then) {
         loop.execute(() -> {
-            shard.mark(wantedMicros, loop.nowNanos());
+            shard.mark(wantedMicros, demand, loop.nowNanos());
             then.run();
         });
     }

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>By the clients' own history, a restored table has every write that was acknowledged before
  *       the moment, and none that was called after it.
  *   <li>The accounts of transactions add up to nothing, so no transfer is there in part.
+ *   <li>A backup has every write that was acknowledged before its call, whatever the clocks say.
  * </ul>
  */
 public final class RestoreChecker {
@@ -43,14 +44,18 @@ public final class RestoreChecker {
     /**
      * @param writes for each item, the number of the call that made it
      */
-    private record Restored(String what, String table, long atNanos, Map<ItemKey, Long> writes) {}
+    private record Restored(String what, String table, Map<ItemKey, Long> writes) {}
+
+    /** A restored table, and the true time that it stands for. */
+    private record Dated(Restored table, long nanos) {}
 
     private final Simulation simulation;
     private final Violations violations;
     private final History history;
     private final ItemVersions versions = new ItemVersions();
     private final List<Copy> copies = new ArrayList<>();
-    private final List<Restored> restored = new ArrayList<>();
+    private final List<Dated> restored = new ArrayList<>();
+    private final List<Dated> backups = new ArrayList<>();
     private final List<String> torn = new ArrayList<>();
     private boolean isOn;
 
@@ -91,12 +96,11 @@ public final class RestoreChecker {
             TableDescriptor source, long atMillis, List<Item> items, List<List<ItemKey>> accounts) {
         String what = "the restore of %s to %d".formatted(source.name(), atMillis);
         Map<PlacementKey, Integer> hashes = new HashMap<>();
-        Map<ItemKey, Long> writes = new HashMap<>();
         Map<ItemKey, Long> counts = new HashMap<>();
         for (Item item : items) {
             hashes.put(source.key().placementKey(item), item.hashCode());
             ItemKey key = ItemForm.key(source.name(), item);
-            writes.put(key, ItemForm.writeId(item));
+
             counts.put(key, ItemForm.image(item).count().orElse(0));
         }
         for (List<ItemKey> keys : accounts) {
@@ -106,13 +110,36 @@ public final class RestoreChecker {
         }
         long agoMillis = WallClock.trueMillis(simulation) - atMillis;
         long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
-        restored.add(new Restored(what, source.name(), atNanos, writes));
+        restored.add(new Dated(restoredOf(what, source, items), atNanos));
         copies.add(
                 new Copy(
                         what,
                         source.id(),
                         TimeUnit.MILLISECONDS.toMicros(atMillis + 1) - 1,
                         hashes));
+    }
+
+    /** Takes the items of a backup whose call began at this time. */
+    public void backedUp(TableDescriptor source, long calledNanos, List<Item> items) {
+        backups.add(
+                new Dated(
+                        restoredOf(
+                                "the backup of %s at %d ns".formatted(source.name(), calledNanos),
+                                source,
+                                items),
+                        calledNanos));
+    }
+
+    private static Restored restoredOf(String what, TableDescriptor source, List<Item> items) {
+        Map<ItemKey, Long> writes = new HashMap<>();
+        items.forEach(
+                item -> writes.put(ItemForm.key(source.name(), item), ItemForm.writeId(item)));
+        return new Restored(what, source.name(), writes);
+    }
+
+    /** Judges the backups by the clients' history, once all calls have ended. */
+    public void checkBackups() {
+        backups.forEach(backup -> check(backup.table(), backup.nanos(), Long.MAX_VALUE));
     }
 
     /**
@@ -122,27 +149,34 @@ public final class RestoreChecker {
      */
     public void check(long skewNanos) {
         torn.forEach(what -> violations.add(NAME, what));
-        for (Restored table : restored) {
-            history.items()
-                    .forEach((key, operations) -> {
-                        if (key.table().equals(table.table())) {
-                            check(table, key, operations, skewNanos);
-                        }
-                    });
-        }
+        restored.forEach(
+                each -> check(each.table(), each.nanos() - skewNanos, each.nanos() + skewNanos));
         for (Copy copy : copies) {
             versions.difference(copy.table(), copy.micros(), copy.hashes())
                     .ifPresent(what -> violations.add(NAME, copy.what() + ": " + what));
         }
     }
 
-    private void check(Restored table, ItemKey key, List<ItemOperation> calls, long skewNanos) {
+    /**
+     * The table must have what was acknowledged before one time, and nothing called after another.
+     */
+    private void check(Restored table, long fromNanos, long toNanos) {
+        history.items()
+                .forEach((key, operations) -> {
+                    if (key.table().equals(table.table())) {
+                        check(table, key, operations, fromNanos, toNanos);
+                    }
+                });
+    }
+
+    private void check(
+            Restored table, ItemKey key, List<ItemOperation> calls, long fromNanos, long toNanos) {
         Long writeId = table.writes().get(key);
         Optional<ItemOperation> due =
                 calls.stream()
                         .filter(call -> call.outcome() instanceof ItemOutcome.Written)
                         .filter(call -> !(call.call() instanceof ItemCall.Delete))
-                        .filter(call -> call.endedNanos() < table.atNanos() - skewNanos)
+                        .filter(call -> call.endedNanos() < fromNanos)
                         .max(Comparator.comparingLong(ItemOperation::calledNanos));
         List<ItemOperation> makers = calls.stream().filter(call -> mayMake(call, writeId)).toList();
         if (makers.isEmpty() && (writeId != null || due.isEmpty())) {
@@ -153,7 +187,7 @@ public final class RestoreChecker {
                 (writeId == null && due.isEmpty())
                         || makers.stream()
                                 .anyMatch(call ->
-                                        call.calledNanos() <= table.atNanos() + skewNanos
+                                        call.calledNanos() <= toNanos
                                                 && call.endedNanos() >= dueNanos);
         if (!isExplained) {
             violations.add(

@@ -320,9 +320,9 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
     }
 
     @Override
-    public void mark(long wantedMicros, Runnable then) {
+    public void mark(long wantedMicros, long demand, Runnable then) {
         resume(() -> {
-            shard.mark(wantedMicros, process.clockNanos());
+            shard.mark(wantedMicros, demand, process.clockNanos());
             then.run();
         });
     }

@@ -167,6 +167,8 @@ public enum RareEvent {
     ARCHIVE_FINDING("the archivist finds a hole or a bad object"),
     WINDOW_WITH_GAP("a table's window has a gap"),
     TABLE_RESTORED("a table is restored to a point in time"),
+    BACKUP_RESTORED("a table is restored from a backup"),
+    SYSTEM_BACKUP_RESTORED("a deleted table is restored from its system backup"),
     INDEX_CHANGE_UNKNOWN("whether an index is made or deleted stays unknown at first");
 
     private final String description;

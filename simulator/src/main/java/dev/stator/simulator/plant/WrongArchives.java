@@ -59,7 +59,7 @@ public final class WrongArchives {
                                         mark.lsn(),
                                         mark.range(),
                                         Math.max(mark.settledMicros(), laggedMicros.getAsLong()),
-                                        mark.isLast());
+                                        mark.demand());
                         case ArchiveRecord.BasePage page when bug == PlantedBug.BASE_SKIPS_ITEM ->
                                 new ArchiveRecord.BasePage(
                                         page.group(),

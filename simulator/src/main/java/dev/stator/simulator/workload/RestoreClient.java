@@ -1,6 +1,9 @@
 package dev.stator.simulator.workload;
 
 import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.BackupRequest;
+import dev.stator.core.operations.api.BackupResponse;
+import dev.stator.core.operations.api.CreateBackupResponse;
 import dev.stator.core.operations.api.DeleteTableRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsResponse;
@@ -8,13 +11,17 @@ import dev.stator.core.operations.api.DescribeContinuousBackupsResponse.PointInT
 import dev.stator.core.operations.api.DescribeTableRequest;
 import dev.stator.core.operations.api.DescribeTableResponse;
 import dev.stator.core.operations.api.GlobalSecondaryIndexDescription;
+import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.RangeRead;
 import dev.stator.core.operations.api.RestoreOverrides;
+import dev.stator.core.operations.api.RestoreTableResponse;
 import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.operations.api.ScanResponse;
 import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.core.wire.Backup;
 import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.TableStatus;
@@ -24,9 +31,11 @@ import dev.stator.simulator.engine.WallClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -38,12 +47,16 @@ import java.util.stream.Stream;
  * A client that enables point-in-time recovery of tables that are in use, and restores them to
  * moments of their windows, one at a time. It gives each restored table to the checker, waits until
  * its global indexes match it, and deletes it.
+ *
+ * <p>In between it creates, restores and deletes backups, also of tables that are not archived yet.
+ * Some restored tables are deleted with point-in-time recovery, and leave system backups.
  */
 public final class RestoreClient {
     private static final long MILLIS = 1_000_000;
     private static final int FIRST_MILLIS_MAX = 6_000;
     private static final int PAUSE_MILLIS_MAX = 500;
     private static final int PAGE_ITEMS = 200;
+    private static final int BACKUPS_MAX = 3;
     private static final List<String> SOURCES =
             List.of("orders", Accounts.TABLE, IndexClient.TABLE);
 
@@ -56,6 +69,11 @@ public final class RestoreClient {
 
     /** The tables that must still be restored once the other clients have stopped. */
     private final Deque<SimulatedTable> last = new ArrayDeque<>();
+
+    private final List<KnownBackup> backups = new ArrayList<>();
+
+    /** The backups that must still be restored once the other clients have stopped. */
+    private final Deque<KnownBackup> lastBackups = new ArrayDeque<>();
 
     private List<SimulatedTable> sources = List.of();
     private long stoppedMillis = Long.MAX_VALUE;
@@ -92,6 +110,9 @@ public final class RestoreClient {
         waitsForEnd = restoresAll;
         if (restoresAll) {
             last.addAll(sources);
+            backups.stream()
+                    .filter(backup -> backup.calledNanos.isPresent())
+                    .forEach(lastBackups::add);
         }
     }
 
@@ -121,8 +142,16 @@ public final class RestoreClient {
 
     private void next() {
         boolean isLast = stoppedMillis != Long.MAX_VALUE;
+        if (!lastBackups.isEmpty()) {
+            restore(lastBackups.getFirst());
+            return;
+        }
         if (isLast && last.isEmpty()) {
             doing = Optional.empty();
+            return;
+        }
+        if (!isLast && random.nextInt(3) == 0) {
+            useBackups();
             return;
         }
         Optional<SimulatedTable> disabled =
@@ -134,6 +163,71 @@ public final class RestoreClient {
         } else {
             choose(isLast ? last.getFirst() : sources.get(random.nextInt(sources.size())), isLast);
         }
+    }
+
+    private void useBackups() {
+        if (backups.size() >= BACKUPS_MAX && random.nextBoolean()) {
+            KnownBackup oldest = backups.removeFirst();
+            send("delete backup", new BackupRequest.Delete(oldest.arn), _ -> later(this::next));
+        } else if (backups.size() > random.nextInt(BACKUPS_MAX)) {
+            restore(backups.get(random.nextInt(backups.size())));
+        } else {
+            backUp(sources.get(random.nextInt(sources.size())));
+        }
+    }
+
+    private void backUp(SimulatedTable source) {
+        OptionalLong calledNanos = OptionalLong.of(simulation.nowNanos());
+        send(
+                "create backup",
+                new BackupRequest.Create(source.name(), "backup"),
+                end -> {
+                    if (end
+                            instanceof
+                            Connection.End.Served(CreateBackupResponse(BackupResponse created))) {
+                        backups.add(new KnownBackup(source, created.arn(), calledNanos));
+                    }
+                    later(this::next);
+                });
+    }
+
+    private void restore(KnownBackup backup) {
+        String target = "restored" + ++targets;
+        send(
+                "restore backup",
+                new BackupRequest.RestoreTable(backup.arn, target, RestoreOverrides.NONE),
+                end -> {
+                    switch (end) {
+                        case Connection.End.Served(RestoreTableResponse begun) -> {
+                            long atMillis =
+                                    begun.tableDescription()
+                                            .restoreSummary()
+                                            .orElseThrow()
+                                            .restoreMillis();
+                            lastBackups.remove(backup);
+                            later(
+                                    new Restoring(
+                                                    backup.source,
+                                                    atMillis,
+                                                    target,
+                                                    Optional.of(backup))
+                                            ::awaitAccepted);
+                        }
+                        case Connection.End.Refused(ApiError error)
+                                when error instanceof ApiError.BackupNotFound
+                                        || error instanceof ApiError.Validation -> {
+                            if (!mayFail.getAsBoolean() && backup.calledNanos.isPresent()) {
+                                workload.checkers()
+                                        .unexpectedAnswer(
+                                                "restore " + backup.arn, error.toString());
+                            }
+                            backups.remove(backup);
+                            lastBackups.remove(backup);
+                            later(this::next);
+                        }
+                        default -> later(this::next);
+                    }
+                });
     }
 
     private void enable(SimulatedTable source) {
@@ -165,10 +259,10 @@ public final class RestoreClient {
                     if (window.isEmpty() || (isLast && latest <= stoppedMillis)) {
                         later(this::next);
                     } else if (isLast || random.nextBoolean()) {
-                        new Restoring(source, latest, isLast).begin();
+                        new Restoring(source, latest).begin(isLast);
                     } else {
                         long earliest = Math.min(latest, window.get().earliestRestorableMillis());
-                        new Restoring(source, random.nextLong(earliest, latest + 1), false).begin();
+                        new Restoring(source, random.nextLong(earliest, latest + 1)).begin(false);
                     }
                 });
     }
@@ -177,17 +271,30 @@ public final class RestoreClient {
     private final class Restoring {
         private final SimulatedTable source;
         private final long atMillis;
-        private final boolean isLast;
-        private final String target = "restored" + ++targets;
+        private final String target;
+        private final Optional<KnownBackup> backup;
+        private boolean isLast;
         private boolean isAccepted;
 
-        Restoring(SimulatedTable source, long atMillis, boolean isLast) {
-            this.source = source;
-            this.atMillis = atMillis;
-            this.isLast = isLast;
+        Restoring(SimulatedTable source, long atMillis) {
+            this(source, atMillis, "restored" + ++targets, Optional.empty());
         }
 
-        void begin() {
+        Restoring(
+                SimulatedTable source, long atMillis, String target, Optional<KnownBackup> backup) {
+            this.source = source;
+            this.atMillis = atMillis;
+            this.target = target;
+            this.backup = backup;
+        }
+
+        void awaitAccepted() {
+            isAccepted = true;
+            awaitActive();
+        }
+
+        void begin(boolean isLastOfSource) {
+            isLast = isLastOfSource;
             send(
                     "restore table",
                     new RestoreTableToPointInTimeRequest(
@@ -229,7 +336,11 @@ public final class RestoreClient {
         private void restored(DescribeTableResponse told, List<Item> items) {
             simulation.happened(RareEvent.TABLE_RESTORED);
             boolean hasAccounts = source.name().equals(Accounts.TABLE);
-            if (areReadsCurrent()) {
+            backup.filter(_ -> areReadsCurrent()).ifPresent(known -> judge(known, items));
+            // A system backup has the timestamps of a restored table, which the checker does not
+            // know.
+            if (areReadsCurrent()
+                    && backup.map(known -> known.calledNanos.isPresent()).orElse(true)) {
                 workload.checkers()
                         .restores()
                         .restored(
@@ -245,10 +356,84 @@ public final class RestoreClient {
                     areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(), items);
         }
 
+        private void judge(KnownBackup known, List<Item> items) {
+            simulation.happened(
+                    known.calledNanos.isPresent()
+                            ? RareEvent.BACKUP_RESTORED
+                            : RareEvent.SYSTEM_BACKUP_RESTORED);
+            known.calledNanos.ifPresent(nanos ->
+                    workload.checkers().restores().backedUp(source.descriptor(), nanos, items));
+            Set<Item> found = new HashSet<>(items);
+            if (known.items.filter(due -> !due.equals(found)).isPresent()) {
+                workload.checkers()
+                        .unexpectedAnswer(
+                                "scan " + target, "other items than those of " + known.arn);
+            }
+            known.items = Optional.of(found);
+        }
+
+        /** Deletes the table once its window has all its items. */
+        private void deleteWithRecovery(List<Item> items) {
+            send(
+                    "enable recovery",
+                    new UpdateContinuousBackupsRequest(target, 1),
+                    end -> {
+                        if (end
+                                        instanceof
+                                        Connection.End.Served(
+                                                DescribeContinuousBackupsResponse told)
+                                && told.pointInTimeRecovery()
+                                        .filter(window ->
+                                                window.latestRestorableMillis()
+                                                        > window.earliestRestorableMillis())
+                                        .isPresent()) {
+                            delete(() -> findSystemBackup(items));
+                        } else if (stoppedMillis != Long.MAX_VALUE) {
+                            send(
+                                    "disable recovery",
+                                    new UpdateContinuousBackupsRequest(target, 0),
+                                    _ -> delete(RestoreClient.this::next));
+                        } else {
+                            later(() -> deleteWithRecovery(items));
+                        }
+                    });
+        }
+
+        private void findSystemBackup(List<Item> items) {
+            send(
+                    "list backups",
+                    new BackupRequest.Listing(
+                            Optional.of(target),
+                            List.of(Backup.Type.SYSTEM),
+                            0,
+                            Long.MAX_VALUE,
+                            Optional.empty(),
+                            1),
+                    end -> {
+                        if (end instanceof Connection.End.Served(ListBackupsResponse listed)
+                                && !listed.backups().isEmpty()) {
+                            KnownBackup known =
+                                    new KnownBackup(
+                                            source,
+                                            listed.backups().getFirst().arn(),
+                                            OptionalLong.empty());
+                            known.items = Optional.of(new HashSet<>(items));
+                            backups.add(known);
+                        }
+                        later(RestoreClient.this::next);
+                    });
+        }
+
         /** Reads of an index are eventual, so a difference counts only if it stays. */
         private void awaitIndexes(List<GlobalSecondaryIndexDescription> left, List<Item> items) {
             if (left.isEmpty()) {
-                delete();
+                if (stoppedMillis == Long.MAX_VALUE
+                        && areReadsCurrent()
+                        && random.nextInt(4) == 0) {
+                    deleteWithRecovery(items);
+                } else {
+                    delete(RestoreClient.this::next);
+                }
                 return;
             }
             GlobalSecondaryIndexDescription index = left.getFirst();
@@ -302,7 +487,7 @@ public final class RestoreClient {
                     });
         }
 
-        private void delete() {
+        private void delete(Runnable then) {
             send(
                     "delete table",
                     new DeleteTableRequest(target),
@@ -310,7 +495,7 @@ public final class RestoreClient {
                         boolean hasEnded =
                                 end instanceof Connection.End.Served
                                         || end instanceof Connection.End.Refused;
-                        later(hasEnded ? RestoreClient.this::next : this::delete);
+                        later(hasEnded ? then : () -> delete(then));
                     });
         }
     }

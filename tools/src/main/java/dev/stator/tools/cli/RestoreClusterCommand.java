@@ -21,7 +21,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** {@code stator admin restore-cluster}: brings an old cluster's tables into this one. */
+/**
+ * {@code stator admin restore-cluster}: brings an old cluster's tables and backups into this one.
+ */
 final class RestoreClusterCommand implements Callable<Integer> {
     private final PrintStream out;
     private final CommandSpec spec;
@@ -41,7 +43,10 @@ final class RestoreClusterCommand implements Callable<Integer> {
                             "The moment: 2026-12-24T18:30:00Z, or seconds since 1970. Default: the latest that is whole.")
                     .build();
     private final OptionSpec tables =
-            text("--table", "[ACCOUNT/]NAME", "Only this table. It can be repeated.")
+            text(
+                            "--table",
+                            "[ACCOUNT/]NAME",
+                            "Only this table and its backups. It can be repeated.")
                     .type(List.class)
                     .auxiliaryTypes(String.class)
                     .build();
@@ -75,7 +80,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
         spec.usageMessage()
                 .sortOptions(false)
                 .header(
-                        "Restores all tables of a lost cluster from its archive, to one moment.",
+                        "Restores all tables and backups of a lost cluster from its archive, to one moment.",
                         "")
                 .footer(
                         "",
@@ -207,6 +212,9 @@ final class RestoreClusterCommand implements Callable<Integer> {
     }
 
     private static String count(List<Entry> entries) {
-        return "%d table%s".formatted(entries.size(), entries.size() == 1 ? "" : "s");
+        long backups = entries.stream().filter(Entry::isBackup).count();
+        long tables = entries.size() - backups;
+        return "%d table%s and %d backup%s"
+                .formatted(tables, tables == 1 ? "" : "s", backups, backups == 1 ? "" : "s");
     }
 }

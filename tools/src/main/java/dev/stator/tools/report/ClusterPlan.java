@@ -22,7 +22,7 @@ public final class ClusterPlan {
     private final Json head;
     private final List<Json> entries = new ArrayList<>();
 
-    /** The state of a table. */
+    /** The state of a table or a backup. */
     public enum State {
         READY,
         LEFT_OUT,
@@ -33,7 +33,7 @@ public final class ClusterPlan {
         DONE
     }
 
-    /** A table of the old cluster. */
+    /** A table or a backup of the old cluster. */
     public record Entry(Json json) {
         public String key() {
             return json.member("Key").text();
@@ -41,6 +41,10 @@ public final class ClusterPlan {
 
         public State state() {
             return State.valueOf(json.member("State").text());
+        }
+
+        public boolean isBackup() {
+            return !json.member("Backup").text().isEmpty();
         }
 
         /** Returns whether the command restores it, or has done so. */
@@ -60,7 +64,14 @@ public final class ClusterPlan {
         public String forPeople() {
             String table = json.member("Table").text();
             String detail = json.member("Detail").text();
-            String what = "table " + table;
+            String what =
+                    isBackup()
+                            ? "backup %s of %s%s"
+                                    .formatted(
+                                            json.member("Backup").text(),
+                                            table,
+                                            latest().map(time -> ", " + time).orElse(""))
+                            : "table " + table;
             return plain(
                     ROW.formatted(
                             state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
@@ -146,7 +157,9 @@ public final class ClusterPlan {
     /** Names the tables that hold the moment back, if the others reach much further. */
     private Optional<String> laterMoment() {
         List<Entry> tables =
-                entries().stream().filter(entry -> entry.latest().isPresent()).toList();
+                entries().stream()
+                        .filter(entry -> !entry.isBackup() && entry.latest().isPresent())
+                        .toList();
         Instant furthest =
                 tables.stream()
                         .flatMap(entry -> entry.latest().stream())

@@ -88,10 +88,23 @@ public final class ArchiveAdmin {
     /**
      * Keeps moments of tables in the archive, and these tables archived.
      *
-     * @param holder is asked with every tick
+     * @param holder is asked with every tick, and before every assignment
      */
     public void pinBy(Supplier<List<ArchiveAssignment.Pin>> holder) {
         control.ifPresent(present -> present.tables().pinBy(holder));
+    }
+
+    /**
+     * Asks for a demand that begins after this call, and returns its number; zero without an
+     * archive.
+     */
+    public long demand() {
+        return control.map(present -> present.demands().want()).orElse(0L);
+    }
+
+    /** Returns why the object store takes no changes at present. */
+    public Optional<String> outage() {
+        return control.flatMap(ArchiveControl::outage);
     }
 
     /** Asks the archivist to read all objects now, because a reader may have met a bad one. */

@@ -73,7 +73,7 @@ final class ArchiveControl {
         if (context.records().level() < FeatureLevel.ARCHIVE) {
             return;
         }
-        tables.askHolders();
+        hasNews |= tables.askHolders();
         epoch.advance(!tables.isEmpty());
         status().ifPresent(this::judge);
         Optional<ArchiveStatus> confirmed = confirmed();
@@ -135,6 +135,7 @@ final class ArchiveControl {
     }
 
     private void assign(Claim claim) {
+        hasNews |= tables.askHolders();
         ArchiveAssignment assignment =
                 new ArchiveAssignment(
                         claim,
@@ -198,6 +199,17 @@ final class ArchiveControl {
         } else {
             assign(claim);
         }
+    }
+
+    /** Returns the last error of the archivist, or of the uploads of a node that is not away. */
+    Optional<String> outage() {
+        return Stream.concat(
+                        status().map(ArchiveStatus::lastError).stream(),
+                        poll.presentNodes().stream()
+                                .flatMap(node -> reportOf(node).stream())
+                                .map(report -> report.spool().lastError()))
+                .filter(error -> !error.isEmpty())
+                .findFirst();
     }
 
     /** Returns whether nobody waits for the archive, and the epoch is settled. */

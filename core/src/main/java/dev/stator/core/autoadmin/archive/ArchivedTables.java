@@ -13,10 +13,12 @@ import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,10 @@ final class ArchivedTables {
     private final List<Supplier<List<Pin>>> holders = new ArrayList<>();
 
     /** The moments that the holders have last named. */
-    private List<Pin> held = List.of();
+    private List<List<Pin>> held = List.of();
+
+    private Set<TableId> heldTables = Set.of();
+    private @Nullable List<Pin> allPins;
 
     private @Nullable List<Table> all;
 
@@ -57,10 +62,10 @@ final class ArchivedTables {
     boolean changed(TableRecord record) {
         Restore restore = record.table().settings().restore();
         if (restore != null
-                && !restore.isImport()
-                && restore.old().isEmpty()
+                && restore.origin() instanceof Restore.PointInTime
                 && restore.phase() == Restore.Phase.LOADING) {
             pins.put(record.id(), new Pin(restore.source(), restore.atMicros()));
+            allPins = null;
             records.find(restore.source()).ifPresent(this::follow);
         } else {
             unpin(record.id());
@@ -72,13 +77,27 @@ final class ArchivedTables {
         holders.add(holder);
     }
 
-    void askHolders() {
-        List<Pin> before = held;
-        held = holders.stream().flatMap(holder -> holder.get().stream()).toList();
-        if (!held.equals(before)) {
-            Stream.concat(before.stream(), held.stream())
-                    .forEach(pin -> records.find(pin.table()).ifPresent(this::follow));
+    /** Returns whether a table has begun to be archived. */
+    boolean askHolders() {
+        List<List<Pin>> named = holders.stream().map(Supplier::get).toList();
+        if (named.equals(held)) {
+            return false;
         }
+        Set<TableId> concerned = new TreeSet<>(heldTables);
+        held = named;
+        heldTables =
+                named.stream()
+                        .flatMap(List::stream)
+                        .map(Pin::table)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        concerned.addAll(heldTables);
+        all = null;
+        allPins = null;
+        boolean hasBegun = false;
+        for (TableId table : concerned) {
+            hasBegun |= records.find(table).map(this::follow).orElse(false);
+        }
+        return hasBegun;
     }
 
     void removed(TableId table) {
@@ -89,6 +108,7 @@ final class ArchivedTables {
     private void unpin(TableId target) {
         Pin pin = pins.remove(target);
         if (pin != null) {
+            allPins = null;
             records.find(pin.table()).ifPresent(this::follow);
         }
     }
@@ -110,8 +130,8 @@ final class ArchivedTables {
     }
 
     private boolean isPinned(TableId table) {
-        return Stream.concat(pins.values().stream(), held.stream())
-                .anyMatch(pin -> pin.table().equals(table));
+        return heldTables.contains(table)
+                || pins.values().stream().anyMatch(pin -> pin.table().equals(table));
     }
 
     private void forget(TableId table) {
@@ -120,8 +140,9 @@ final class ArchivedTables {
         }
     }
 
+    /** The system group stays archived for the records of the backups of deleted tables. */
     boolean isEmpty() {
-        return !archivesAll && byId.isEmpty();
+        return !archivesAll && byId.isEmpty() && heldTables.isEmpty();
     }
 
     boolean contains(TableId table) {
@@ -141,7 +162,12 @@ final class ArchivedTables {
     }
 
     List<Pin> pins() {
-        return Stream.concat(pins.values().stream(), held.stream()).toList();
+        if (allPins == null) {
+            List<Pin> joined = new ArrayList<>(pins.values());
+            held.forEach(joined::addAll);
+            allPins = List.copyOf(joined);
+        }
+        return allPins;
     }
 
     List<TableId> ids() {

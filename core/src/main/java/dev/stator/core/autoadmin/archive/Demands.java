@@ -59,9 +59,10 @@ final class Demands {
         return !isUnderWay() && !isWanted && waiting.isEmpty();
     }
 
-    /** Asks for a demand that nobody waits for. */
-    void want() {
+    /** Asks for a new demand, and returns its number. Numbers rise, also from tenure to tenure. */
+    long want() {
         isWanted = true;
+        return PartitionCall.idInTerm(term, begun + 1);
     }
 
     /** Runs the action when a demand that begins after this call has ended, or the time is over. */
@@ -93,7 +94,7 @@ final class Demands {
             isWanted = false;
             begun++;
             beganNanos = context.nowNanos();
-            demand = PartitionCall.idInTerm(term, context.newCallId());
+            demand = PartitionCall.idInTerm(term, begun);
             served.clear();
         }
     }

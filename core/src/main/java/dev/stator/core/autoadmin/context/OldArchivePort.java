@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.context;
 
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.Query;
 import dev.stator.core.wire.ClusterRestore.Summary;
@@ -18,7 +19,7 @@ public interface OldArchivePort {
 
     record Failed(String reason) implements Survey {}
 
-    /** What can be restored, and what cannot. */
+    /** What can be restored, and what cannot: the tables, then the backups. */
     record Plan(Summary summary, List<Planned> entries) implements Survey {
         public Plan {
             entries = List.copyOf(entries);
@@ -31,4 +32,9 @@ public interface OldArchivePort {
     }
 
     record OldTable(Entry entry, TableRecord record) implements Planned {}
+
+    /**
+     * @param backup as the new cluster stores it, if the entry is ready
+     */
+    record OldBackup(Entry entry, Backup backup) implements Planned {}
 }

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.disaster;
 
+import dev.stator.core.autoadmin.backups.BackupAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
@@ -11,6 +12,7 @@ import dev.stator.core.autoadmin.tables.TableAdmin;
 import dev.stator.core.operations.tables.RestoredTables;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.State;
@@ -35,7 +37,7 @@ import java.util.function.Consumer;
 /**
  * Answers {@code stator admin restore-cluster} during one tenure. It holds the plan of an old
  * archive against this cluster's records, and begins the entries that the command names. A table
- * begins as any restore does, and the jobs do the rest.
+ * begins as any restore does, and the jobs do the rest. A backup is only a record.
  *
  * <p>It stores nothing of its own. The records show what is begun and done, so any request can be
  * repeated, in any tenure.
@@ -47,13 +49,15 @@ public final class DisasterAdmin {
 
     private final AdminContext context;
     private final TableAdmin tables;
+    private final BackupAdmin backups;
 
     /** The entries whose record is being written, or was refused, by key. */
     private final SequencedMap<String, Entry> attempts = new LinkedHashMap<>();
 
-    public DisasterAdmin(AdminContext context, TableAdmin tables) {
+    public DisasterAdmin(AdminContext context, TableAdmin tables, BackupAdmin backups) {
         this.context = context;
         this.tables = tables;
+        this.backups = backups;
     }
 
     public void request(AdminRequest.RestoreCluster request, Consumer<AdminResponse> reply) {
@@ -102,7 +106,17 @@ public final class DisasterAdmin {
                             .or(() -> attemptOf(entry))
                             .or(() -> failureOf(entry, summary))
                             .orElse(entry);
+            case OldArchivePort.OldBackup(var _, Backup backup) -> present(entry, backup);
         };
+    }
+
+    private Entry present(Entry entry, Backup backup) {
+        if (context.records().backups().find(backup.key()).isPresent()) {
+            return entry.in(State.DONE, "");
+        }
+        return backup.expiryMillis().orElse(Long.MAX_VALUE) <= context.wallMillis()
+                ? entry.in(State.LEFT_OUT, "it has expired")
+                : attemptOf(entry).orElse(entry);
     }
 
     private Optional<Entry> attemptOf(Entry entry) {
@@ -199,6 +213,7 @@ public final class DisasterAdmin {
                 };
         switch (planned) {
             case OldTable(var _, TableRecord old) -> tables.create(creationOf(old, summary), then);
+            case OldArchivePort.OldBackup(var _, Backup backup) -> backups.adopt(backup, then);
         }
     }
 

@@ -1,4 +1,4 @@
-/** Restores the tables of a cluster that is gone, from its archive. */
+/** Restores the tables and backups of a cluster that is gone, from its archive. */
 @NullMarked
 package dev.stator.core.autoadmin.disaster;
 

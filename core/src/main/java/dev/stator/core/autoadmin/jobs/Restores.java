@@ -42,6 +42,12 @@ public final class Restores extends Fills {
     @Override
     protected JobOrder.Task task(TableRecord target) {
         Restore restore = restoreOf(target);
+        if (restore.origin() instanceof Restore.FromBackup backup) {
+            return new JobOrder.Load(
+                    new TableMoment(
+                            backup.old(), backup.epoch(), restore.source(), restore.atMicros()),
+                    target.id());
+        }
         return new JobOrder.Load(
                 restore.old()
                         .map(old -> TableMoment.of(old, restore.source(), restore.atMicros()))
@@ -56,7 +62,7 @@ public final class Restores extends Fills {
     @Override
     protected Optional<String> obstacle(Job job, TableRecord target) {
         Restore restore = restoreOf(target);
-        if (restore.old().isPresent() && archive.isAvailable()) {
+        if (!mayWait(restore) && archive.isAvailable()) {
             return Optional.empty();
         }
         return settling.obstacle(job, restore.source(), restore.atMicros());
@@ -72,7 +78,12 @@ public final class Restores extends Fills {
 
     private boolean isUnsettled(Restore restore) {
         return restore.phase() == Restore.Phase.LOADING
-                && restore.old().isEmpty()
+                && mayWait(restore)
                 && !settling.hasReached(restore.source(), restore.atMicros());
+    }
+
+    /** Old archives and backups have their moments already. */
+    private static boolean mayWait(Restore restore) {
+        return restore.origin() instanceof Restore.PointInTime;
     }
 }

@@ -42,6 +42,7 @@ public final class ClusterRecords {
     private final SystemRecord<EpochRecord> epoch;
     private final SystemRecord<JobList> jobs;
     private final TransferRecords transfers;
+    private final BackupRecords backups;
 
     /** The stored counters, which are ahead of {@link #counters} by the reserved identifiers. */
     private final SystemRecord<Counters> reserved;
@@ -76,6 +77,7 @@ public final class ClusterRecords {
         epoch = new SystemRecord<>(EpochRecord.FORMAT, partition, writer);
         jobs = new SystemRecord<>(JobList.FORMAT, partition, writer);
         transfers = new TransferRecords(partition, writer);
+        backups = new BackupRecords(partition, writer);
         reserved = new SystemRecord<>(SystemItems.COUNTERS_FORMAT, partition, writer);
     }
 
@@ -115,6 +117,10 @@ public final class ClusterRecords {
 
     public TransferRecords transfers() {
         return transfers;
+    }
+
+    public BackupRecords backups() {
+        return backups;
     }
 
     public JobList jobs() {
@@ -211,9 +217,12 @@ public final class ClusterRecords {
         }
     }
 
-    /** Reads the archive's epoch, which only a node with an archive needs. */
+    /**
+     * Reads the archive's epoch, which only a node with an archive needs. It reads the backups
+     * first, since the archivist must never be told pins without theirs.
+     */
     public void loadEpoch(Runnable then) {
-        epoch.load(then);
+        backups.load(() -> epoch.load(then));
     }
 
     /** Reads in parallel, because a new tenure serves nothing until all records are read. */

@@ -84,8 +84,10 @@ final class CreateTask extends TableTask {
                     : new ApiError.TableInUse(
                             "Table: "
                                     + wanted.name()
-                                    + " is already being restored from table: "
-                                    + running.sourceName());
+                                    + " is already being restored from "
+                                    + running.backupId()
+                                            .map(id -> "backup: " + id)
+                                            .orElse("table: " + running.sourceName()));
         }
         return existing.status() == TableStatus.CREATING || running != null
                 ? AdminErrors.beingCreated(wanted.name())

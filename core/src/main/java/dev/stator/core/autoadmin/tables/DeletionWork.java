@@ -9,12 +9,14 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.replication.Invariants;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Removes a table that is DELETING, with its indexes.
  *
  * <pre>
- * TELLING   MemDS is told that the table is gone, until no router uses it
+ * TELLING   MemDS is told that the table is gone, until no router uses it and no backup needs
+ *           its replicas
  * ENDING    if the table has an enabled stream, its partitions are told to end it, so that the
  *           stream holds every acknowledged write. A partition that stays without a leader
  *           although its nodes are up is skipped
@@ -38,6 +40,7 @@ final class DeletionWork implements Work {
 
     private final AdminContext context;
     private final TableId table;
+    private final Predicate<TableRecord> isHeld;
     private ReplicaDropping dropping;
     private final Announcement announcement;
     private final TableDefining defining;
@@ -45,13 +48,14 @@ final class DeletionWork implements Work {
     private long endingSinceNanos;
     private Phase phase = Phase.TELLING;
 
-    DeletionWork(AdminContext context, TableRecord record) {
+    DeletionWork(AdminContext context, TableRecord record, Predicate<TableRecord> isHeld) {
         Invariants.check(
                 record.status() == TableStatus.DELETING,
                 "the replicas of a table are dropped that was not deleted",
                 record.id(),
                 record.status());
         this.context = context;
+        this.isHeld = isHeld;
         this.table = record.id();
         this.announcement = new Announcement(context, table);
         this.defining = new TableDefining(context, record);
@@ -77,7 +81,9 @@ final class DeletionWork implements Work {
 
     @Override
     public void advance() {
-        if (phase == Phase.TELLING && announcement.isKnown()) {
+        if (phase == Phase.TELLING
+                && announcement.isKnown()
+                && context.tables().find(table).filter(isHeld).isEmpty()) {
             phase = Phase.ENDING;
             endingSinceNanos = context.nowNanos();
         }

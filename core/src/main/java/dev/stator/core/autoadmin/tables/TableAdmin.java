@@ -9,6 +9,7 @@ import dev.stator.core.wire.IndexMessage.TableDefined;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The life cycle of tables during one tenure: takes requests about them and the answers of nodes.
@@ -53,6 +54,11 @@ public final class TableAdmin {
 
     public void change(AdminRequest.ChangePolicy request, Consumer<AdminResponse> reply) {
         context.submit(new PolicyTask(context, request, reply), reply);
+    }
+
+    /** Keeps the replicas of a deleted table for as long as the condition holds. */
+    public void holdDeletions(Predicate<TableRecord> isHeld) {
+        works.holdDeletions(isHeld);
     }
 
     public void changed(TableRecord record) {

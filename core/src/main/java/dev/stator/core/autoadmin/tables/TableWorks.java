@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Keeps the {@linkplain Work work} in progress for each table. The table's record alone determines
@@ -35,6 +36,7 @@ final class TableWorks {
 
     private final AdminContext context;
     private final HeldAnswers answers;
+    private Predicate<TableRecord> isDeletionHeld = _ -> false;
 
     /** A table without work has no entry. */
     private final NavigableMap<TableId, Map<Kind, Work>> works = new TreeMap<>();
@@ -42,6 +44,10 @@ final class TableWorks {
     TableWorks(AdminContext context, HeldAnswers answers) {
         this.context = context;
         this.answers = answers;
+    }
+
+    void holdDeletions(Predicate<TableRecord> isHeld) {
+        isDeletionHeld = isHeld;
     }
 
     boolean isEmpty() {
@@ -116,7 +122,7 @@ final class TableWorks {
                         .forEach(kind -> end(table, kind));
                 if (!keeps(record, Kind.STRUCTURE)) {
                     context.feed().withdraw(table);
-                    begin(table, Kind.STRUCTURE, new DeletionWork(context, record));
+                    begin(table, Kind.STRUCTURE, new DeletionWork(context, record, isDeletionHeld));
                 }
             }
             case ACTIVE,

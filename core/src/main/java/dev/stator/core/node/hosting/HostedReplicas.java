@@ -109,8 +109,8 @@ public final class HostedReplicas {
     }
 
     /** See {@link Marks#markAll}. */
-    public void markAll(long wantedMicros) {
-        marks.markAll(all(), wantedMicros);
+    public void markAll(long wantedMicros, long demand) {
+        marks.markAll(all(), wantedMicros, demand);
     }
 
     // ---- Start

@@ -25,10 +25,11 @@ public final class Marks {
      *
      * @param wantedMicros the wall clock less the settle lag, read before the time of the current
      *     event. A clock that is read after a pause may lie beyond the lease.
+     * @param demand see {@link Mark#demand}
      */
-    public void markAll(Collection<HostedReplica> replicas, long wantedMicros) {
+    public void markAll(Collection<HostedReplica> replicas, long wantedMicros, long demand) {
         for (HostedReplica replica : replicas) {
-            mark(replica, wantedMicros, false);
+            mark(replica, wantedMicros, demand);
         }
     }
 
@@ -37,10 +38,10 @@ public final class Marks {
      * needs no lag, and the table can be restored up to its deletion.
      */
     public void markLast(HostedReplica replica) {
-        mark(replica, shard.wallClockMicros(), true);
+        mark(replica, shard.wallClockMicros(), Mark.LAST);
     }
 
-    private void mark(HostedReplica replica, long wantedMicros, boolean isLast) {
+    private void mark(HostedReplica replica, long wantedMicros, long demand) {
         long tableId = replica.descriptor().tableId();
         SpoolPort spool = shard.spool();
         if (spool == null || !replica.leads() || !replica.isUsable() || !shard.spools(tableId)) {
@@ -49,6 +50,8 @@ public final class Marks {
         Partition partition = replica.partition();
         OptionalLong settledMicros = partition.settle(wantedMicros);
         if (settledMicros.isPresent()) {
+            // An unfinished write or transaction holds the settled time back, and may still follow.
+            boolean mayGoOn = demand == Mark.LAST && settledMicros.getAsLong() < wantedMicros;
             spool.intake()
                     .give(
                             new Mark(
@@ -57,7 +60,7 @@ public final class Marks {
                                     partition.committedLsn(),
                                     partition.descriptor().range(),
                                     settledMicros.getAsLong(),
-                                    isLast));
+                                    mayGoOn ? 0 : demand));
         }
     }
 }

@@ -19,6 +19,7 @@ public sealed interface ApiRequest
                 ListJobsRequest,
                 ExportTableToPointInTimeRequest,
                 ImportTableRequest,
+                BackupRequest,
                 DescribeTransferRequest,
                 ListTransfersRequest,
                 RestoreArchivedTableRequest,

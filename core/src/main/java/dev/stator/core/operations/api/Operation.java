@@ -58,11 +58,11 @@ public enum Operation {
     CANCEL_JOB("CancelJob"),
     RESTORE_ARCHIVED_TABLE("RestoreArchivedTable"),
 
-    CREATE_BACKUP("CreateBackup", State.UNBUILT),
-    DESCRIBE_BACKUP("DescribeBackup", State.UNBUILT),
-    DELETE_BACKUP("DeleteBackup", State.UNBUILT),
-    LIST_BACKUPS("ListBackups", State.UNBUILT),
-    RESTORE_TABLE_FROM_BACKUP("RestoreTableFromBackup", State.UNBUILT),
+    CREATE_BACKUP("CreateBackup"),
+    DESCRIBE_BACKUP("DescribeBackup"),
+    DELETE_BACKUP("DeleteBackup"),
+    LIST_BACKUPS("ListBackups"),
+    RESTORE_TABLE_FROM_BACKUP("RestoreTableFromBackup"),
 
     EXPORT_TABLE_TO_POINT_IN_TIME("ExportTableToPointInTime"),
     DESCRIBE_EXPORT("DescribeExport"),

@@ -1,8 +1,11 @@
 package dev.stator.core.operations.api;
 
+import java.util.Optional;
+
 /**
  * The restore that is filling a table.
  *
  * @param restoreMillis the restored moment, in milliseconds since 1970
  */
-public record RestoreSummary(String sourceTableArn, long restoreMillis) {}
+public record RestoreSummary(
+        Optional<String> sourceBackupArn, String sourceTableArn, long restoreMillis) {}

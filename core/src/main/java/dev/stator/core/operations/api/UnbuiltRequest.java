@@ -6,8 +6,7 @@ import java.util.Optional;
 /**
  * A request of an operation whose feature is not built.
  *
- * @param resource what it is about, if that is no table: the ARN of a backup, the name of a global
- *     table and the like
+ * @param resource what it is about, if that is no table: the name of a global table and the like
  * @param enables whether it asks for something to be switched on
  */
 public record UnbuiltRequest(

@@ -120,9 +120,11 @@ public record TableDescriptions(String region, long nowMillis) {
         describeStream(table, description);
         Restore restore = settings.restore();
         if (restore != null && !restore.isImport()) {
+            String source = TableReference.arn(region, table.accountId(), restore.sourceName());
             description.restoreSummary(
                     new RestoreSummary(
-                            TableReference.arn(region, table.accountId(), restore.sourceName()),
+                            restore.backupId().map(id -> source + "/backup/" + id),
+                            source,
                             restore.atMillis()));
         }
         return description;

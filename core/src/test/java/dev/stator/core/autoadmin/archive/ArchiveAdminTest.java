@@ -141,8 +141,12 @@ class ArchiveAdminTest {
         world.run(8_000);
         world.lead(NODE_B);
         world.run(2_000);
-        assertThat(port(NODE_C).orders.tables()).isEmpty();
-        assertThat(assignment().tables()).as("the archivist goes on, for retention").isEmpty();
+        assertThat(port(NODE_C).orders.tables())
+                .as("for the record of the system backup")
+                .containsExactly(TableId.NONE);
+        assertThat(assignment().pins())
+                .extracting(ArchiveAssignment.Pin::table)
+                .containsExactly(id);
     }
 
     @Test

@@ -176,6 +176,7 @@ class RestoreJobTest {
         begin();
         TableId source = record(SOURCE).id();
         node(NODE_A).report(JobWorker.State.RUNNING, HALF, "");
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0));
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
         world.run(3_000);
         world.lead(NODE_B);

@@ -11,6 +11,7 @@ import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,9 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public @Nullable ArchiveAssignment assignment;
     public final List<ArchiveAssignment> assignments = new ArrayList<>();
     public List<JobOrder> orders = List.of();
+    public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
+    public String error = "";
+    public long demand;
     List<JobWorker.Report> reports = List.of();
 
     /**
@@ -55,7 +59,9 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
-    public void obey(ArchiveOrders given) {}
+    public void obey(ArchiveOrders given) {
+        demand = given.demand();
+    }
 
     @Override
     public long newToken() {
@@ -88,12 +94,13 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
                                 given.claim().epoch(),
                                 given.claim().token(),
                                 ArchiveStatus.State.OPEN,
-                                "",
+                                error,
                                 ArchiveStatus.Manifest.NONE,
                                 windows.get().orElseThrow(),
                                 List.of(),
                                 List.of(),
-                                ArchiveStatus.Check.NONE));
+                                ArchiveStatus.Check.NONE,
+                                moments.get()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
@@ -17,8 +18,10 @@ import dev.stator.storage.archive.manifest.Span;
 import dev.stator.storage.archive.manifest.TableHistory;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +50,7 @@ final class Draft {
     private long layersBegun;
     private long nowMicros;
     private boolean takesEveryTable;
+    private boolean isFull;
 
     /** A tenure publishes before it does anything else, which fences its predecessor. */
     private boolean isChanged = true;
@@ -96,7 +100,15 @@ final class Draft {
         }
         finishedMicros = nowMicros;
         long agreedMicros = agreedMicros();
-        tables.values().removeIf(table -> table.hasExpired(agreedMicros, options.slackMicros()));
+        for (DraftTable table : List.copyOf(tables.values())) {
+            if (!table.hasExpired(agreedMicros, options.slackMicros())) {
+                table.settleIfLast();
+            } else if (table.isPinned()) {
+                table.keepPinsOnly();
+            } else {
+                tables.remove(table.id());
+            }
+        }
         tables.values().forEach(table -> table.age(agreedMicros, options.slackMicros()));
         findings.closeIf(this::isOver);
         isChanged = false;
@@ -131,6 +143,16 @@ final class Draft {
         return tables.values().stream().map(DraftTable::toHistory).toList();
     }
 
+    Map<TableId, Reach> reaches() {
+        Map<TableId, Reach> reaches = new TreeMap<>();
+        tables.forEach((id, table) -> reaches.put(id, table.reach()));
+        return reaches;
+    }
+
+    int pinCount() {
+        return tables.values().stream().mapToInt(DraftTable::pinCount).sum();
+    }
+
     Collection<DraftTable> tables() {
         return tables.values();
     }
@@ -152,6 +174,10 @@ final class Draft {
     }
 
     void follow(ArchiveAssignment assignment) {
+        Map<TableId, List<Long>> pins = new HashMap<>();
+        for (Pin pin : assignment.pins()) {
+            pins.computeIfAbsent(pin.table(), _ -> new ArrayList<>()).add(pin.micros());
+        }
         Set<TableId> named = new HashSet<>();
         for (ArchiveAssignment.Table table : assignment.tables()) {
             named.add(table.id());
@@ -167,11 +193,7 @@ final class Draft {
                 table.end(nowMicros);
                 isChanged = true;
             }
-            table.pin(
-                    assignment.pins().stream()
-                            .filter(pin -> pin.table().equals(table.id()))
-                            .map(Pin::micros)
-                            .toList());
+            isChanged |= table.pin(pins.getOrDefault(table.id(), List.of()));
             for (Contradiction contradiction : assignment.contradictions()) {
                 DraftChain chain = table.find(contradiction.group());
                 if (chain != null) {
@@ -227,6 +249,22 @@ final class Draft {
     void remove(Layer.Id id) {
         layers.removeIf(layer -> layer.id().equals(id));
         isChanged = true;
+    }
+
+    /** Returns whether pins keep the layers above the size that their bound allows. */
+    boolean isFull() {
+        return isFull;
+    }
+
+    void full(boolean isSo) {
+        if (isSo && !isFull) {
+            found(
+                    Kind.TOO_LARGE,
+                    "backups fill the archive, so new ones are refused. Delete some, or raise --archive-size",
+                    true);
+        }
+        isChanged |= isFull != isSo;
+        isFull = isSo;
     }
 
     long fullMergeMicros() {
@@ -289,14 +327,18 @@ final class Draft {
     private boolean isOver(Finding finding) {
         Stream<DraftTable> live = tables.values().stream().filter(table -> !table.hasEnded());
         if (finding.kind() == Kind.TOO_LARGE) {
-            return live.noneMatch(DraftTable::isGivenUp);
+            return !isFull && live.noneMatch(DraftTable::isGivenUp);
         }
         if (finding.group().isEmpty()) {
-            return live.flatMap(table -> table.chains().stream()).noneMatch(DraftChain::isBroken);
+            return live.filter(table -> !table.isGivenUp())
+                    .flatMap(table -> table.chains().stream())
+                    .noneMatch(DraftChain::isBroken);
         }
-        return live.allMatch(table -> {
-            DraftChain chain = table.find(finding.group().get());
-            return chain == null || (chain.hasSpan() && chain.reachedLsn() >= finding.lsn());
-        });
+        return live.filter(table -> !table.isGivenUp())
+                .allMatch(table -> {
+                    DraftChain chain = table.find(finding.group().get());
+                    return chain == null
+                            || (chain.hasSpan() && chain.reachedLsn() >= finding.lsn());
+                });
     }
 }

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,14 @@ final class DraftChain {
 
     private final NavigableMap<Long, Chain.Split> splits = new TreeMap<>();
     private final List<Chain.PartialBase> bases = new ArrayList<>();
+
+    /**
+     * The marks with the latest demands: one that the chain has reached, and one that it may not
+     * have. No manifest has them, since each tenure makes new demands.
+     */
+    private ArchiveRecord.@Nullable Mark demandReached;
+
+    private ArchiveRecord.@Nullable Mark demanded;
 
     private long waitsAtLsn = -1;
     private long waitsSinceMicros;
@@ -181,6 +190,21 @@ final class DraftChain {
         if (marks.size() > MARKS_MAX) {
             marks.remove(MARKS_MAX - 1);
         }
+    }
+
+    void noteDemand(ArchiveRecord.Mark mark) {
+        if (demanded == null || mark.demand() > demanded.demand()) {
+            demandReached = demanded().orElse(null);
+            demanded = mark;
+        }
+    }
+
+    /** Returns the mark with the latest demand that the span has reached. */
+    Optional<ArchiveRecord.Mark> demanded() {
+        return Optional.ofNullable(demanded)
+                .filter(mark -> mark.lsn() <= reachedLsn)
+                .or(() -> Optional.ofNullable(demandReached))
+                .filter(_ -> span != null);
     }
 
     void forgetMarks() {

@@ -1,19 +1,24 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.FrozenPin;
+import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Span;
 import dev.stator.storage.archive.manifest.TableHistory;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +31,9 @@ final class DraftTable {
     private final long beganMicros;
     private long endedMicros;
     private long exceededBytes;
+    private long highestMicros;
     private List<Long> pins = List.of();
+    private final List<FrozenPin> frozen = new ArrayList<>();
     private final List<Span> ended = new ArrayList<>();
     private final NavigableMap<GroupId, DraftChain> chains = new TreeMap<>();
 
@@ -46,7 +53,9 @@ final class DraftTable {
         horizonMicros = table.retention().horizonMicros();
         endedMicros = table.retention().endedMicros();
         exceededBytes = table.retention().exceededBytes();
+        highestMicros = table.highestMicros();
         pins = table.pins();
+        frozen.addAll(table.frozen());
         ended.addAll(table.ended());
         table.chains().forEach(chain -> chains.put(chain.group(), new DraftChain(chain)));
     }
@@ -56,7 +65,9 @@ final class DraftTable {
                 id,
                 new TableHistory.Retention(
                         periodMicros, horizonMicros, beganMicros, endedMicros, exceededBytes),
+                highestMicros,
                 pins,
+                frozen,
                 ended,
                 chains.values().stream().map(DraftChain::toChain).toList());
     }
@@ -73,6 +84,10 @@ final class DraftTable {
         return exceededBytes != 0;
     }
 
+    int pinCount() {
+        return pins.size();
+    }
+
     boolean isPinned() {
         return !pins.isEmpty();
     }
@@ -87,6 +102,38 @@ final class DraftTable {
 
     DraftChain chain(GroupId group) {
         return chains.computeIfAbsent(group, DraftChain::new);
+    }
+
+    // ---- Reach
+
+    /** Notes the timestamp of a change that the layers get. */
+    void stamped(long micros) {
+        highestMicros = Math.max(highestMicros, micros);
+    }
+
+    /** Returns the latest demand after which all keys have a mark that their chain has reached. */
+    Reach reach() {
+        List<ArchiveRecord.Mark> marks =
+                chains.values().stream().flatMap(chain -> chain.demanded().stream()).toList();
+        long demand = Long.MAX_VALUE;
+        for (var slice : KeySlices.of(marks, ArchiveRecord.Mark::range).values()) {
+            demand =
+                    Math.min(
+                            demand,
+                            slice.stream().mapToLong(ArchiveRecord.Mark::demand).max().orElse(0));
+        }
+        return new Reach(demand, highestMicros);
+    }
+
+    /**
+     * Once all keys have their last mark, no change can follow. The window then goes on beyond the
+     * millisecond of the highest timestamp, whatever the leaders' clocks were.
+     */
+    void settleIfLast() {
+        if (reach().demand() == ArchiveRecord.Mark.LAST) {
+            long micros = highestMicros + TimeUnit.MILLISECONDS.toMicros(1);
+            chains.values().forEach(chain -> chain.add(new Chain.Mark(chain.reachedLsn(), micros)));
+        }
     }
 
     // ---- Spans
@@ -124,6 +171,7 @@ final class DraftTable {
     }
 
     void beginAt(DraftChain chain, ArchiveRecord.BaseEnd base) {
+        stamped(base.validFromMicros());
         end(chain.span());
         chain.begin(
                 new Span(base.range(), Rank.ofBase(base.lsn()), base.validFromMicros(), 0),
@@ -150,6 +198,7 @@ final class DraftTable {
             }
         }
         endBefore(isAffected, fromMicros);
+        frozen.removeIf(pin -> pin.micros() >= fromMicros && isAffected.test(pin.span().range()));
     }
 
     /**
@@ -181,14 +230,60 @@ final class DraftTable {
      * begins anew.
      */
     boolean turnBack(long micros, long limitMicros) {
+        for (DraftChain chain : chains.values()) {
+            freeze(chain, chain.reachedLsn(), horizonMicros <= limitMicros ? micros : 0);
+        }
         ended.replaceAll(span -> span.toMicros() > limitMicros ? span.to(micros) : span);
         if (horizonMicros <= limitMicros) {
             return true;
         }
+        List<FrozenPin> kept = List.copyOf(frozen);
         distrust(_ -> true, 0);
+        frozen.addAll(kept);
         chains.values().forEach(DraftChain::forgetMarks);
         horizonMicros = 0;
         return false;
+    }
+
+    /**
+     * Keeps the entries above an LSN out of the whole pins from a moment on. Only a wrong clock
+     * stamps such an entry with a time that the chain has settled.
+     */
+    void freeze(DraftChain chain, long lsn, long fromMicros) {
+        Span own = chain.span();
+        if (pins.isEmpty() || pins.getLast() < fromMicros || own == null) {
+            return;
+        }
+        long lastLsn = Math.min(lsn, chain.reachedLsn());
+        List<Span> spans = new ArrayList<>(ended);
+        spans.add(own.to(chain.settledMicros(lastLsn)));
+        List<FrozenPin> added = new ArrayList<>();
+        for (long pin : pins.reversed()) {
+            if (pin < fromMicros) {
+                break;
+            }
+            for (Span span : spans) {
+                span.range()
+                        .intersect(own.range())
+                        .filter(range -> span.contains(pin) && !isFrozen(range, pin))
+                        .ifPresent(range ->
+                                added.add(
+                                        new FrozenPin(
+                                                new Span(range, span.floor(), pin, pin),
+                                                Rank.ofBase(lastLsn))));
+            }
+        }
+        if (!added.isEmpty()) {
+            // While another partition can still get the rest of a transaction, the moment needs
+            // this part.
+            List<Long> whole = toHistory().wholePins();
+            added.stream().filter(pin -> whole.contains(pin.micros())).forEach(frozen::add);
+        }
+    }
+
+    private boolean isFrozen(KeyRange range, long micros) {
+        return frozen.stream()
+                .anyMatch(pin -> pin.micros() == micros && pin.span().range().contains(range));
     }
 
     /** Returns whether a hole may stem from the time in which the table was not archived. */
@@ -220,27 +315,39 @@ final class DraftTable {
      * after a time in which no node could upload.
      */
     void postponeEnd(long nowMicros) {
-        if (hasEnded() && isPinned() && !isEndPostponed) {
+        if (hasEnded() && !isEndPostponed && !hasWholePins()) {
             isEndPostponed = true;
             endedMicros = nowMicros;
         }
     }
 
-    /** A moment before the horizon can be pinned only if it was so all along. */
-    void pin(Collection<Long> moments) {
+    /** Returns whether no pin waits for its moment. */
+    boolean hasWholePins() {
+        return toHistory().wholePins().equals(pins);
+    }
+
+    /**
+     * A moment before the horizon can be pinned only if it was so all along.
+     *
+     * @return whether the pins have changed
+     */
+    boolean pin(Collection<Long> moments) {
+        List<Long> before = pins;
         pins =
                 moments.stream()
-                        .filter(micros -> micros >= horizonMicros || pins.contains(micros))
+                        .filter(micros ->
+                                micros >= horizonMicros
+                                        || Collections.binarySearch(before, micros) >= 0)
                         .distinct()
                         .sorted()
                         .toList();
+        frozen.removeIf(pin -> Collections.binarySearch(pins, pin.micros()) < 0);
+        return !pins.equals(before);
     }
 
-    /** Returns whether nothing of the table is needed any more. */
+    /** Returns whether nothing of the table is needed any more, but for its pins. */
     boolean hasExpired(long nowMicros, long slackMicros) {
-        return hasEnded()
-                && !isPinned()
-                && (isGivenUp() || nowMicros - endedMicros > periodMicros + slackMicros);
+        return hasEnded() && (isGivenUp() || nowMicros - endedMicros > periodMicros + slackMicros);
     }
 
     /** Returns the latest settled time of each group that has one. */
@@ -277,7 +384,22 @@ final class DraftTable {
     /** Leaves the table out until it is archived anew or the bound of size is another. */
     void giveUp(long sizeBoundBytes) {
         exceededBytes = sizeBoundBytes;
-        chains.clear();
-        ended.clear();
+        if (isPinned()) {
+            keepPinsOnly();
+        } else {
+            chains.clear();
+            ended.clear();
+        }
+    }
+
+    /** Ends the window of a pinned table, so that merges drop all that no pin needs. */
+    void keepPinsOnly() {
+        for (DraftChain chain : chains.values()) {
+            end(chain.span());
+            chain.breakAbove(0);
+        }
+        long lastMicros = pins.getLast();
+        ended.replaceAll(span -> span.to(Math.min(span.toMicros(), lastMicros)));
+        forgetBefore(lastMicros + 1);
     }
 }

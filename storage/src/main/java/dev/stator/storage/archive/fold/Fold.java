@@ -143,6 +143,7 @@ final class Fold {
             case ArchiveRecord.Entry entry -> {
                 if (isNew(table, chain, entry)) {
                     buffer.add(table.id(), Rank.ofEntry(entry.lsn()), entry.versions());
+                    entry.versions().forEach(version -> table.stamped(version.timestampMicros()));
                     checkPromise(table, chain, entry);
                 }
             }
@@ -154,6 +155,7 @@ final class Fold {
             case ArchiveRecord.Mark mark -> {
                 table.beginIfWhole(chain, mark.range(), mark.lsn());
                 settle(table, chain, mark);
+                chain.noteDemand(mark);
             }
             case ArchiveRecord.BasePage page -> {
                 if (chain.addPage(node, page)) {
@@ -178,6 +180,7 @@ final class Fold {
         long settled = chain.settledMicros(entry.lsn() - 1);
         for (Version version : entry.versions()) {
             long micros = version.timestampMicros();
+            table.freeze(chain, entry.lsn() - 1, micros);
             if (micros <= settled
                     && settled <= draft.nowMicros() + MARK_AHEAD_MICROS_MAX
                     && table.leaveOut(chain, micros, Math.max(settled + 1, draft.nowMicros()))) {
@@ -200,8 +203,9 @@ final class Fold {
         }
         if (mark.settledMicros() >= freshMicros
                 && chain.settledMicros(Long.MAX_VALUE) > limitMicros) {
+            boolean keepsWindow = table.turnBack(freshMicros, limitMicros);
             chain.forgetMarks();
-            if (!table.turnBack(freshMicros, limitMicros)) {
+            if (!keepsWindow) {
                 draft.found(
                         Kind.HOLE,
                         chain,

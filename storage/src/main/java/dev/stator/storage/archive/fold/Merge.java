@@ -65,7 +65,7 @@ final class Merge {
         versions = new MergedLayers(epoch, inputs, partBytes);
         writer = new LayerWriter(epoch, id, partBytes);
         for (TableHistory history : draft.histories()) {
-            if (history.retention().exceededBytes() == 0) {
+            if (history.retention().exceededBytes() == 0 || !history.pins().isEmpty()) {
                 tables.put(history.id(), history);
             }
         }

@@ -50,7 +50,7 @@ final class OpenEpoch {
     private Published published;
 
     /** The manifest whose creation has no answer yet. */
-    private @Nullable Manifest proposed;
+    private @Nullable Published proposed;
 
     private @Nullable ArchiveAssignment followed;
     private final Deque<Task> turns = new ArrayDeque<>(List.of(Task.values()));
@@ -60,7 +60,7 @@ final class OpenEpoch {
     OpenEpoch(Epoch epoch, ArchivistOptions options, Manifest latest, Draft draft) {
         this.draft = draft;
         manifests = new Manifests(epoch);
-        published = new Published(latest);
+        published = new Published(latest, Map.of());
         logs = new LogObjects(epoch.cluster(), latest.folded());
         trash = new Trash(epoch, draft);
         fold = new Fold(epoch, options, draft, logs, trash);
@@ -140,13 +140,13 @@ final class OpenEpoch {
         while (proposed != null || draft.isChanged()) {
             if (proposed == null) {
                 fold.store();
-                proposed = draft.finish(logs.folded());
+                proposed = new Published(draft.finish(logs.folded()), draft.reaches());
             }
-            if (!manifests.publish(proposed)) {
+            if (!manifests.publish(proposed.manifest())) {
                 isOvertaken = true;
                 return false;
             }
-            published = new Published(proposed);
+            published = proposed;
             proposed = null;
             if (draft.number() > Sweep.MANIFESTS_KEPT) {
                 trash.add(manifests.nameOf(draft.number() - Sweep.MANIFESTS_KEPT));
@@ -171,6 +171,7 @@ final class OpenEpoch {
                 published.windows(wanted::stalls),
                 published.findings(),
                 wanted.groups(),
-                new ArchiveStatus.Check(published.checkedMillis(), check.demandServed()));
+                new ArchiveStatus.Check(published.checkedMillis(), check.demandServed()),
+                published.moments(draft.isFull()));
     }
 }

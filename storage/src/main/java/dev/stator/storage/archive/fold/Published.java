@@ -1,5 +1,11 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchivedMoments.Reach;
+import dev.stator.core.wire.ArchivedMoments;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.Map;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
@@ -19,8 +25,15 @@ final class Published {
     private final Manifest manifest;
     private final ArchiveStatus.Manifest summary;
     private final List<Window> windows = new ArrayList<>();
+    private final Map<TableId, Reach> reaches;
+    private final Set<Pin> wholePins = new HashSet<>();
+    private final Set<TableId> givenUp = new HashSet<>();
 
-    Published(Manifest manifest) {
+    /**
+     * @param reaches those of the draft from which the manifest was made
+     */
+    Published(Manifest manifest, Map<TableId, Reach> reaches) {
+        this.reaches = reaches;
         this.manifest = manifest;
         Manifest.Head head = manifest.head();
         summary =
@@ -33,6 +46,10 @@ final class Published {
         for (TableHistory table : manifest.tables()) {
             table.window(head.publishedMicros() - table.retention().periodMicros())
                     .ifPresent(windows::add);
+            table.wholePins().forEach(micros -> wholePins.add(new Pin(table.id(), micros)));
+            if (table.retention().exceededBytes() > 0 && table.retention().endedMicros() == 0) {
+                givenUp.add(table.id());
+            }
         }
     }
 
@@ -42,6 +59,10 @@ final class Published {
 
     Manifest manifest() {
         return manifest;
+    }
+
+    ArchivedMoments moments(boolean isFull) {
+        return new ArchivedMoments(wholePins, reaches, givenUp, isFull);
     }
 
     ArchiveStatus.Manifest summary() {

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Keeps the layers below half of the bound of size, since a merge writes before it deletes. Above
  * that it shortens all windows, more with each merge that leaves too much, and at last gives up
- * tables.
+ * tables. Pins stay in any case. A pinned table loses its window only beyond the whole bound.
  */
 final class SizeBound {
     /** What each round leaves of a window. */
@@ -26,6 +26,9 @@ final class SizeBound {
     /** Set where pins leave nothing to drop, so that merges do not repeat in vain. */
     private long toleratedBytes;
 
+    /** How many pins there were then. With fewer, a merge may drop more. */
+    private int toleratedPins;
+
     SizeBound(Draft draft, long boundBytes) {
         this.draft = draft;
         this.boundBytes = boundBytes;
@@ -33,6 +36,12 @@ final class SizeBound {
 
     /** Returns whether a merge of all layers must run at once. */
     boolean needsMerge() {
+        if (toleratedBytes > 0 && draft.pinCount() < toleratedPins) {
+            toleratedBytes = 0;
+        }
+        if (draft.sizeBytes() <= boundBytes / 2) {
+            draft.full(false);
+        }
         if (!isMergeDue
                 && boundBytes > 0
                 && draft.sizeBytes() > Math.max(boundBytes / 2, toleratedBytes)) {
@@ -59,15 +68,28 @@ final class SizeBound {
         isMergeDue = false;
         toleratedBytes = 0;
         long excessBytes = sizeBytes - boundBytes / 8 * 3;
-        if (!wasDue || excessBytes <= 0) {
-            return;
+        if (wasDue && excessBytes > 0) {
+            shrink(sizeBytes, excessBytes, keptBytes);
         }
+        if (!isMergeDue) {
+            draft.full(
+                    boundBytes > 0
+                            && sizeBytes > boundBytes / 2
+                            && (wasDue || draft.isFull())
+                            && draft.pinCount() > 0);
+        }
+    }
+
+    private void shrink(long sizeBytes, long excessBytes, Map<TableId, Long> keptBytes) {
         if (round < SHARES.size()) {
             shorten();
         } else {
             long weight = keptBytes.values().stream().mapToLong(Long::longValue).sum();
-            isMergeDue = giveUp((double) excessBytes / sizeBytes * weight, keptBytes);
+            isMergeDue =
+                    giveUp((double) excessBytes / sizeBytes * weight, keptBytes)
+                            || (sizeBytes > boundBytes && giveUpPinned());
             toleratedBytes = sizeBytes + sizeBytes / 4;
+            toleratedPins = draft.pinCount();
         }
     }
 
@@ -90,14 +112,32 @@ final class SizeBound {
         for (DraftTable table : candidates) {
             if (left > 0) {
                 left -= (double) weights.getOrDefault(table.id(), 0L);
-                table.giveUp(boundBytes);
-                draft.found(
-                        Kind.TOO_LARGE,
-                        "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored"
-                                .formatted(table.id(), boundBytes),
-                        !table.hasEnded());
+                giveUp(table);
             }
         }
         return true;
+    }
+
+    /** Spares the tables whose pins wait for their moments. Returns whether there was another. */
+    private boolean giveUpPinned() {
+        List<DraftTable> pinned =
+                draft.tables().stream()
+                        .filter(table ->
+                                table.isPinned() && !table.isGivenUp() && table.hasWholePins())
+                        .toList();
+        pinned.forEach(this::giveUp);
+        return !pinned.isEmpty();
+    }
+
+    private void giveUp(DraftTable table) {
+        table.giveUp(boundBytes);
+        draft.found(
+                Kind.TOO_LARGE,
+                "the table %s does not fit into the archive's bound of %d bytes, and cannot be restored%s"
+                        .formatted(
+                                table.id(),
+                                boundBytes,
+                                table.isPinned() ? " but from its backups" : ""),
+                !table.hasEnded());
     }
 }

@@ -7,9 +7,12 @@ import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.LayerKey;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.FrozenPin;
 import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Span;
 import dev.stator.storage.archive.manifest.TableHistory;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +26,16 @@ import java.util.Set;
  *
  * <ul>
  *   <li>it counts above no floor that a span has or may get, or
- *   <li>a later entry hides it at every moment from the horizon on, and at every pin.
+ *   <li>a later entry hides it at every moment from the horizon on, and at every pin, or
+ *   <li>the table is kept for its pins alone, and none of them shows it.
  * </ul>
+ *
+ * The version that a frozen pin shows stays in any case.
  */
 final class Thinning {
     private final TableHistory table;
+    private final long[] pins;
+    private final boolean keepsPinsOnly;
     private final NavigableMap<PlacementKey, List<Span>> spans;
     private final NavigableMap<PlacementKey, List<Chain>> chains;
     private final Set<Long> partialBases = new HashSet<>();
@@ -43,6 +51,9 @@ final class Thinning {
     private List<Chain> sliceChains = List.of();
     private long lowestFloor;
 
+    /** The frozen pins of the key that have not met their version yet. */
+    private final List<FrozenPin> unmet = new ArrayList<>();
+
     /** The lowest timestamp of the key's entries so far, and the LSN of the last of them. */
     private long hiddenFromMicros;
 
@@ -51,6 +62,8 @@ final class Thinning {
     Thinning(TableHistory table, Map<GroupId, Long> exactFrom) {
         this.table = table;
         this.exactFrom = exactFrom;
+        pins = table.pins().stream().mapToLong(Long::longValue).toArray();
+        keepsPinsOnly = pins.length > 0 && table.keepsPinsOnly();
         spans = KeySlices.of(table.spans(), Span::range);
         chains =
                 KeySlices.of(
@@ -70,6 +83,12 @@ final class Thinning {
 
     void beginKey(Bytes key) {
         hiddenFromMicros = Long.MAX_VALUE;
+        unmet.clear();
+        for (FrozenPin pin : table.frozen()) {
+            if (pin.span().range().contains(LayerKey.placementKey(key))) {
+                unmet.add(pin);
+            }
+        }
         if (key.compareTo(sliceEnd) >= 0) {
             PlacementKey at = LayerKey.placementKey(key);
             sliceEnd = LayerKey.endOf(table.id(), new KeyRange(at, spans.higherKey(at)));
@@ -83,7 +102,10 @@ final class Thinning {
     }
 
     boolean keeps(long rank, long timestampMicros) {
-        boolean keeps = mayCount(rank) && !isHidden(timestampMicros);
+        boolean keeps =
+                mayCount(rank)
+                        && (keepsPinsOnly ? isPinned(timestampMicros) : !isHidden(timestampMicros));
+        keeps |= !unmet.isEmpty() && unmet.removeIf(pin -> pin.takes(rank, timestampMicros));
         if (!Rank.isOfBase(rank)) {
             hiddenFromMicros = Math.min(hiddenFromMicros, timestampMicros);
             hiddenFromLsn = Rank.lsn(rank);
@@ -103,15 +125,17 @@ final class Thinning {
         return partialBases.contains(rank);
     }
 
+    /** Returns whether a pin lies between a version and the entries that follow it. */
+    private boolean isPinned(long timestampMicros) {
+        int found = Arrays.binarySearch(pins, timestampMicros);
+        int next = found >= 0 ? found : -found - 1;
+        return next < pins.length && pins[next] < hiddenFromMicros;
+    }
+
     /** Only an entry that a chain has reached hides, since reads at an LSN must learn of it. */
     private boolean isHidden(long timestampMicros) {
-        if (hiddenFromMicros > table.retention().horizonMicros()) {
+        if (hiddenFromMicros > table.retention().horizonMicros() || isPinned(timestampMicros)) {
             return false;
-        }
-        for (long pin : table.pins()) {
-            if (timestampMicros <= pin && pin < hiddenFromMicros) {
-                return false;
-            }
         }
         boolean isReached = false;
         for (Chain chain : sliceChains) {

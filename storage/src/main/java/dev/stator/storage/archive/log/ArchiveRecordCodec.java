@@ -58,7 +58,7 @@ public final class ArchiveRecordCodec {
                 writeHead(writer, MARK, record);
                 writeRange(writer, mark.range());
                 writer.writeFixed64(mark.settledMicros());
-                writer.writeBoolean(mark.isLast());
+                writer.writeVarint(mark.demand());
             }
             case BasePage page -> {
                 writeHead(writer, BASE_PAGE, record);
@@ -131,7 +131,7 @@ public final class ArchiveRecordCodec {
                             lsn,
                             readRange(reader),
                             reader.readFixed64(),
-                            reader.readBoolean());
+                            reader.readVarint());
             case BASE_PAGE ->
                     new BasePage(
                             group,

@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.manifest;
 
+import dev.stator.storage.archive.layer.Rank;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
@@ -34,6 +35,12 @@ public record Chain(
         marks = List.copyOf(marks);
         splits = List.copyOf(splits);
         bases = List.copyOf(bases);
+    }
+
+    /** Returns whether the chain can only go on from a base above all that the layers have. */
+    boolean needsNoVersion() {
+        long highestLsn = ahead.isEmpty() ? reachedLsn : ahead.getLast().lastLsn();
+        return span == null && bases.isEmpty() && floorMin >= Rank.ofBase(highestLsn);
     }
 
     /** Consecutive entries, both ends included. */

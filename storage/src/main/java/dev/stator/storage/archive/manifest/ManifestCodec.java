@@ -127,7 +127,15 @@ final class ManifestCodec {
         TableHistory.Retention retention = table.retention();
         numbers(out, table.id().value(), retention.periodMicros(), retention.horizonMicros());
         numbers(out, retention.beganMicros(), retention.endedMicros(), retention.exceededBytes());
+        out.writeVarint(table.highestMicros());
         list(out, table.pins(), out::writeVarint);
+        list(
+                out,
+                table.frozen(),
+                pin -> {
+                    write(out, pin.span());
+                    out.writeVarint(pin.ceiling());
+                });
         list(out, table.ended(), span -> write(out, span));
         list(out, table.chains(), chain -> write(out, chain));
     }
@@ -141,7 +149,9 @@ final class ManifestCodec {
                         in.readVarint(),
                         in.readVarint(),
                         in.readVarint()),
+                in.readVarint(),
                 list(in, in::readVarint),
+                list(in, () -> new FrozenPin(span(in), in.readVarint())),
                 list(in, () -> span(in)),
                 list(in, () -> chain(in)));
     }

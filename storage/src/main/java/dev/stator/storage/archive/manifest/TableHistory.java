@@ -11,14 +11,22 @@ import java.util.Optional;
 /**
  * What the archive has of one table.
  *
+ * @param highestMicros the highest timestamp of all changes that were folded
  * @param pins the moments that are kept although they may lie before the horizon, in order
  * @param ended the spans that no chain prolongs
  */
 public record TableHistory(
-        TableId id, Retention retention, List<Long> pins, List<Span> ended, List<Chain> chains) {
+        TableId id,
+        Retention retention,
+        long highestMicros,
+        List<Long> pins,
+        List<FrozenPin> frozen,
+        List<Span> ended,
+        List<Chain> chains) {
 
     public TableHistory {
         pins = List.copyOf(pins);
+        frozen = List.copyOf(frozen);
         ended = List.copyOf(ended);
         chains = List.copyOf(chains);
     }
@@ -59,9 +67,33 @@ public record TableHistory(
      * Returns the moments from the given one on at which spans cover all keys, if there are any.
      */
     public Optional<Window> window(long notBeforeMicros) {
-        long first = Math.max(notBeforeMicros, retention.horizonMicros());
+        return windowOf(spans(), Math.max(notBeforeMicros, retention.horizonMicros()));
+    }
+
+    /** Returns the pins at which spans cover all keys. */
+    public List<Long> wholePins() {
+        if (pins.isEmpty()) {
+            return pins;
+        }
+        List<Span> spans = spans();
+        frozen.forEach(pin -> spans.add(pin.span()));
+        return windowOf(spans, 0)
+                .map(all -> pins.stream().filter(all::contains).toList())
+                .orElse(List.of());
+    }
+
+    /**
+     * Returns whether only the pins can be read, now and later: no span has another moment, and no
+     * version that the layers have can become part of a new span.
+     */
+    public boolean keepsPinsOnly() {
+        return ended.stream().allMatch(span -> span.toMicros() < retention.horizonMicros())
+                && chains.stream().allMatch(Chain::needsNoVersion);
+    }
+
+    private Optional<Window> windowOf(List<Span> spans, long first) {
         List<Gap> uncovered = new ArrayList<>();
-        for (List<Span> slice : KeySlices.of(spans(), Span::range).values()) {
+        for (List<Span> slice : KeySlices.of(spans, Span::range).values()) {
             slice.sort(Comparator.comparingLong(Span::fromMicros));
             long next = first;
             for (Span span : slice) {

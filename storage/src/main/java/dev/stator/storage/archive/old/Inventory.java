@@ -1,21 +1,29 @@
 package dev.stator.storage.archive.old;
 
+import dev.stator.core.autoadmin.context.OldArchivePort.OldBackup;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
 import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
+import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.transactions.TransactionLedger;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.State;
 import dev.stator.core.wire.ClusterRestore.Summary;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
@@ -24,6 +32,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,16 +40,19 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Lists the tables of an old archive, by the records of its system group, and says which of them
- * the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
+ * Lists the tables and backups of an old archive, by the records of its system group, and says
+ * which of them the archive still gives. Calls block, and fail as an {@link ArchiveReader} does.
  */
 public final class Inventory {
-    /** A plan has at most so many tables. */
+    /** A plan has at most so many tables and backups. */
     private static final int ENTRIES_MAX = 100_000;
+
+    private static final String BEING_CREATED = "it was still being created";
 
     private final OldArchive.View view;
     private final ArchiveReader reader;
@@ -118,6 +130,9 @@ public final class Inventory {
                                     + Instant.ofEpochMilli(createdMillis)));
         }
         List<Planned> entries = new ArrayList<>(tables.values());
+        backups().stream()
+                .filter(old -> isChosen(old.backup().table(), names))
+                .forEach(entries::add);
         checkFound(names, entries);
         return new Plan(
                 new Summary(view.old(), at, view.writtenMillis(), damage(newest), view.notes()),
@@ -144,13 +159,97 @@ public final class Inventory {
                 SystemItems::decodeTable);
     }
 
+    /**
+     * Returns the backups by their newest records, whatever moment a plan has. The archive has the
+     * record with its moment before a backup is called available.
+     */
+    public List<OldBackup> backups() throws IOException {
+        reader.refresh();
+        Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(GroupId.SYSTEM);
+        if (lsns.isEmpty() && system.isEmpty()) {
+            throw new NotInArchiveException(
+                    "the archive has no moment of the list of backups" + causes());
+        }
+        ArchivedItems items =
+                lsns.isPresent()
+                        ? reader.atLsn(GroupId.SYSTEM, BackupRecords.RANGE, lsns.get().reached())
+                        : reader.at(
+                                TableId.NONE,
+                                BackupRecords.RANGE,
+                                Moments.microsOf(system.latestMillis()));
+        Set<Pin> whole = new HashSet<>();
+        histories
+                .values()
+                .forEach(table ->
+                        table.wholePins()
+                                .forEach(micros -> whole.add(new Pin(table.id(), micros))));
+        return all(items, BackupRecords::decode).stream()
+                .filter(backup -> !backup.hasFailed())
+                .map(backup -> planned(backup, whole))
+                .toList();
+    }
+
+    private OldBackup planned(Backup backup, Set<Pin> whole) {
+        TableMoment moment = backup.moment().orElse(null);
+        if (moment == null) {
+            return planned(backup, State.LEFT_OUT, BEING_CREATED);
+        }
+        OldEpoch here = view.old();
+        OldEpoch place =
+                moment.old().orElse(new OldEpoch(here.place(), here.cluster(), moment.epoch()));
+        Backup adopted =
+                backup.in(
+                        new Backup.Available(
+                                TableMoment.of(place, moment.table(), moment.atMicros())));
+        if (place.equals(here) && whole.contains(new Pin(moment.table(), moment.atMicros()))) {
+            return planned(adopted, State.READY, "");
+        }
+        if (backup.isCreating()) {
+            return planned(backup, State.LEFT_OUT, BEING_CREATED);
+        }
+        if (!place.equals(here)) {
+            return planned(
+                    adopted,
+                    State.READY,
+                    "it lies in %s, cluster %s, epoch %s"
+                            .formatted(
+                                    place.place(), place.cluster(), Epoch.digits(place.epoch())));
+        }
+        TableHistory history = histories.get(moment.table());
+        // A deleted backup loses its pin before the archive hears that its record is gone.
+        boolean isDeleted =
+                view.damage().isEmpty()
+                        && (history == null || !history.pins().contains(moment.atMicros()));
+        return isDeleted
+                ? planned(adopted, State.LEFT_OUT, "it was being deleted")
+                : planned(adopted, State.LOST, "the archive lacks some of its items");
+    }
+
+    private static OldBackup planned(Backup backup, State state, String detail) {
+        Backup.Key key = backup.key();
+        long atMillis =
+                backup.moment()
+                        .map(moment -> TimeUnit.MICROSECONDS.toMillis(moment.atMicros()))
+                        .orElse(0L);
+        return new OldBackup(
+                new Entry(
+                        key.path(),
+                        key.accountId(),
+                        key.tableName(),
+                        Optional.of(backup.name()),
+                        atMillis,
+                        state,
+                        detail),
+                backup);
+    }
+
     private static <T> List<T> all(ArchivedItems items, Function<Item, T> decode)
             throws IOException {
         List<T> records = new ArrayList<>();
         for (ArchivedItem item = items.next(); item != null; item = items.next()) {
             if (records.size() == ENTRIES_MAX) {
                 throw new NotInArchiveException(
-                        "the archive lists more than " + ENTRIES_MAX + " tables");
+                        "the archive lists more than " + ENTRIES_MAX + " tables or backups");
             }
             try {
                 records.add(decode.apply(StoredItem.parse(item.item().unsafeArray()).item()));
@@ -211,7 +310,7 @@ public final class Inventory {
             return planned(record, State.READY, "");
         }
         if (record.status() == TableStatus.CREATING) {
-            return planned(record, State.LEFT_OUT, "it was still being created");
+            return planned(record, State.LEFT_OUT, BEING_CREATED);
         }
         return planned(
                 record,

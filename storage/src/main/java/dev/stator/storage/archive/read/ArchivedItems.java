@@ -29,7 +29,7 @@ public final class ArchivedItems {
     private Bytes key = Bytes.EMPTY;
 
     private PlacementKey placementKey;
-    private long floor;
+    private Selection.Ranks ranks = new Selection.Ranks(0, 0);
 
     /** Whether the version that gives that key has been read. */
     private boolean isDecided;
@@ -93,10 +93,10 @@ public final class ArchivedItems {
             if (!version.key().equals(key)) {
                 key = version.key();
                 placementKey = LayerKey.placementKey(key);
-                floor = selection.floorOf(placementKey);
+                ranks = selection.ranksOf(placementKey);
                 isDecided = false;
             }
-            if (!isDecided && selection.takes(version, floor)) {
+            if (!isDecided && selection.takes(version, ranks)) {
                 isDecided = true;
                 if (!version.isDelete()) {
                     return new ArchivedItem(placementKey, version.item());

@@ -7,6 +7,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.LayerCursor;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.FrozenPin;
 import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Span;
@@ -27,10 +28,11 @@ import java.util.function.Function;
 /**
  * Says which versions of a table a read takes from the layers of one manifest.
  *
- * @param floors by the first key of each slice of the table
+ * @param ranks by the first key of each slice of the table
  */
-record Selection(
-        TableId table, NavigableMap<PlacementKey, Long> floors, long rankMax, long microsMax) {
+record Selection(TableId table, NavigableMap<PlacementKey, Ranks> ranks, long microsMax) {
+    /** The versions that count above the floor, up to the ceiling. */
+    record Ranks(long floor, long ceiling) {}
 
     /** How long after a table's end its last log objects may still come. */
     private static final long LAST_MARKS_MICROS = TimeUnit.MINUTES.toMicros(10);
@@ -55,9 +57,13 @@ record Selection(
                 table.retention().exceededBytes() == 0
                         && (ended == 0
                                 || manifest.head().publishedMicros() < ended + LAST_MARKS_MICROS);
-        NavigableMap<PlacementKey, Long> floors = new TreeMap<>();
+        List<FrozenPin> frozen =
+                table.frozen().stream().filter(pin -> pin.micros() == micros).toList();
+        List<Span> all = table.spans();
+        frozen.forEach(pin -> all.add(pin.span()));
+        NavigableMap<PlacementKey, Ranks> ranks = new TreeMap<>();
         SortedMap<PlacementKey, List<Span>> slices =
-                KeySlices.within(KeySlices.of(table.spans(), Span::range), range);
+                KeySlices.within(KeySlices.of(all, Span::range), range);
         for (var slice : slices.entrySet()) {
             List<Span> spans = slice.getValue();
             // A base must not hide the contradicted span before it, which may be the right one.
@@ -67,16 +73,22 @@ record Selection(
                             .mapToLong(Span::floor)
                             .min();
             if (floor.isPresent()) {
-                floors.put(slice.getKey(), floor.getAsLong());
+                long ceiling =
+                        frozen.stream()
+                                .filter(pin -> spans.contains(pin.span()))
+                                .mapToLong(FrozenPin::ceiling)
+                                .min()
+                                .orElse(Long.MAX_VALUE);
+                ranks.put(slice.getKey(), new Ranks(floor.getAsLong(), ceiling));
             } else if (!grows || isPassed(spans, micros)) {
                 throw new NotRestorableException("no window of " + id + " has " + moment);
             }
         }
-        if (floors.size() < slices.size()) {
+        if (ranks.size() < slices.size()) {
             throw new NotRestorableException(
                     "the window of " + id + " has not reached " + moment, true);
         }
-        return new Selection(id, floors, Long.MAX_VALUE, micros);
+        return new Selection(id, ranks, micros);
     }
 
     /** Returns whether the newest span of a slice begins after the moment. */
@@ -114,9 +126,9 @@ record Selection(
                 throw notAt(chain.group(), lsn);
             }
         }
-        NavigableMap<PlacementKey, Long> floors = new TreeMap<>();
-        floors.put(PlacementKey.FIRST, span.floor());
-        return new Selection(table.id(), floors, Rank.ofBase(lsn), Long.MAX_VALUE);
+        NavigableMap<PlacementKey, Ranks> ranks = new TreeMap<>();
+        ranks.put(PlacementKey.FIRST, new Ranks(span.floor(), Rank.ofBase(lsn)));
+        return new Selection(table.id(), ranks, Long.MAX_VALUE);
     }
 
     private static boolean gives(Chain chain, long floor, long lsn) {
@@ -129,13 +141,13 @@ record Selection(
         return new NotRestorableException("the archive does not give " + group + " at LSN " + lsn);
     }
 
-    long floorOf(PlacementKey key) {
-        return Objects.requireNonNull(floors.floorEntry(key)).getValue();
+    Ranks ranksOf(PlacementKey key) {
+        return Objects.requireNonNull(ranks.floorEntry(key)).getValue();
     }
 
-    boolean takes(LayerCursor version, long floor) {
-        return version.rank() <= rankMax
+    boolean takes(LayerCursor version, Ranks ofKey) {
+        return version.rank() <= ofKey.ceiling()
                 && version.timestampMicros() <= microsMax
-                && Rank.counts(version.rank(), floor);
+                && Rank.counts(version.rank(), ofKey.floor());
     }
 }

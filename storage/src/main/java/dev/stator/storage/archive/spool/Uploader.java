@@ -53,7 +53,7 @@ public final class Uploader {
     /** A shard of the node. Each call becomes an event on its thread. */
     public interface Shard {
         /** Has the shard's leaders give their marks, and then runs the completion. */
-        void mark(long wantedMicros, Runnable then);
+        void mark(long wantedMicros, long demand, Runnable then);
 
         void orderBases(List<ArchiveOrders.Base> orders, Bases.Listener listener);
     }
@@ -185,7 +185,7 @@ public final class Uploader {
                         host.wantsUpload();
                     }
                 };
-        shards.forEach(shard -> shard.mark(wantedMicros, marked));
+        shards.forEach(shard -> shard.mark(wantedMicros, wanted, marked));
     }
 
     private void sealRound() {

@@ -51,7 +51,7 @@ class ArchiveSizeTest {
                             1,
                             partition.range(),
                             archive.nowMicros - i,
-                            false));
+                            0));
         }
         archive.name(table, 35 * TestArchive.DAY, partitions);
         archive.drain();
@@ -148,13 +148,13 @@ class ArchiveSizeTest {
     }
 
     @Test
-    void aPinnedTableIsNotGivenUp() throws IOException {
+    void aPinnedTableIsNotGivenUpWithinTheBound() throws IOException {
         TestArchive archive = archive(ArchivistOptions.of(1 << 20).withSizeBound(BOUND_BYTES));
         OneGroup log = new OneGroup(archive, 1);
         log.fill(0, 100, 1000);
         archive.pins.add(new Pin(log.table, archive.nowMicros));
 
-        assertThat(log.fill(0, 300, 1000).findings()).isEmpty();
+        assertThat(log.fill(0, 250, 1000).moments().givenUp()).isEmpty();
         assertThat(archive.itemsAt(log.table, archive.pins.getFirst().micros())).hasSize(100);
     }
 }

@@ -125,7 +125,7 @@ class ArchivistTest {
         archive.nowMicros += SECOND;
         archive.upload(
                 0,
-                new ArchiveRecord.Mark(log.group, log.table, 2, lower, archive.nowMicros, false),
+                new ArchiveRecord.Mark(log.group, log.table, 2, lower, archive.nowMicros, 0),
                 new ArchiveRecord.Split(
                         log.group,
                         log.table,
@@ -263,7 +263,7 @@ class ArchivistTest {
         archive.upload(
                 0,
                 new ArchiveRecord.Mark(
-                        log.group, log.table, log.lsn, KeyRange.ALL, settled + DAY, false));
+                        log.group, log.table, log.lsn, KeyRange.ALL, settled + DAY, 0));
         archive.drain();
 
         assertThat(log.window().latestMicros()).isEqualTo(settled);

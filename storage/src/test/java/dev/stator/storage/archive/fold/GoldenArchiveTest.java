@@ -186,7 +186,7 @@ class GoldenArchiveTest {
     }
 
     private static ArchiveRecord mark(GroupId group, long lsn, KeyRange range, int second) {
-        return new ArchiveRecord.Mark(group, TABLE, lsn, range, T + second * SECOND, false);
+        return new ArchiveRecord.Mark(group, TABLE, lsn, range, T + second * SECOND, 0);
     }
 
     private static Version put(PlacementKey key, int second) {

@@ -137,8 +137,7 @@ final class ModelTable {
 
     ArchiveRecord.Mark mark(Group group, long settledMicros) {
         group.settledMicros = Math.max(group.settledMicros, settledMicros);
-        return new ArchiveRecord.Mark(
-                group.id, id, group.lsn(), group.range(), settledMicros, false);
+        return new ArchiveRecord.Mark(group.id, id, group.lsn(), group.range(), settledMicros, 0);
     }
 
     /** Returns the pages and the end of a base. */

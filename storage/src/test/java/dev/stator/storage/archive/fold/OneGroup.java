@@ -55,7 +55,11 @@ final class OneGroup {
     }
 
     ArchiveRecord.Mark mark() {
-        return new ArchiveRecord.Mark(group, table, lsn, KeyRange.ALL, archive.nowMicros, false);
+        return mark(0);
+    }
+
+    ArchiveRecord.Mark mark(long demand) {
+        return new ArchiveRecord.Mark(group, table, lsn, KeyRange.ALL, archive.nowMicros, demand);
     }
 
     /** Returns a base that has the versions of these entries. */

@@ -35,7 +35,7 @@ class LogObjectTest {
                     new ArchiveRecord.Split(
                             GROUP, TABLE, 3, new GroupId(13), new KeyRange(KEY, null)),
                     new ArchiveRecord.Mark(
-                            GROUP, TABLE, 3, new KeyRange(PlacementKey.FIRST, KEY), 14, true),
+                            GROUP, TABLE, 3, new KeyRange(PlacementKey.FIRST, KEY), 14, 1),
                     new ArchiveRecord.BasePage(GROUP, TABLE, 300, 15, 0, List.of(PUT)),
                     new ArchiveRecord.BaseEnd(GROUP, TABLE, 300, 15, 1, KeyRange.ALL, 16));
 

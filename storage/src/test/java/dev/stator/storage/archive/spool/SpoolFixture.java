@@ -141,11 +141,11 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     }
 
     @Override
-    public void mark(long wantedMicros, Runnable then) {
+    public void mark(long wantedMicros, long demand, Runnable then) {
         if (marks) {
             spool.give(
                     new ArchiveRecord.Mark(
-                            GROUP, TABLE, lastLsn, KeyRange.ALL, wantedMicros, false));
+                            GROUP, TABLE, lastLsn, KeyRange.ALL, wantedMicros, demand));
             then.run();
         }
     }

@@ -33,9 +33,7 @@ class UploaderTest extends SpoolFixture {
         long settledMicros = wallClockMillis() * 1000 - LAG_MICROS;
         assertThat(uploaded())
                 .hasSize(4)
-                .endsWith(
-                        new ArchiveRecord.Mark(
-                                GROUP, TABLE, 3, KeyRange.ALL, settledMicros, false));
+                .endsWith(new ArchiveRecord.Mark(GROUP, TABLE, 3, KeyRange.ALL, settledMicros, 0));
         assertThat(report().spool()).isEqualTo(ArchiveReport.Spool.EMPTY);
     }
 

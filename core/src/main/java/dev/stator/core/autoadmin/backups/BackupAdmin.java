@@ -1,0 +1,166 @@
+package dev.stator.core.autoadmin.backups;
+
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.BackupRecords;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.autoadmin.tables.TableAdmin;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.Restore;
+import dev.stator.model.table.TableDescriptor;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Answers the requests about backups during one tenure. A backup moves no data: it is a record, and
+ * a pin of one moment in the archive. {@link BackupUpkeep} makes it available.
+ */
+public final class BackupAdmin {
+    /** How long an answer waits, from the request's arrival. A router waits 5 seconds. */
+    private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final AdminContext context;
+    private final ArchiveAdmin archive;
+    private final TableAdmin tables;
+    private final BackupRecords records;
+    private final BackupRules rules;
+    private final BackupUpkeep upkeep;
+
+    public BackupAdmin(AdminContext context, ArchiveAdmin archive, TableAdmin tables) {
+        this.context = context;
+        this.archive = archive;
+        this.tables = tables;
+        this.records = context.records().backups();
+        this.rules = new BackupRules(context, archive);
+        this.upkeep = new BackupUpkeep(context, archive, rules);
+        archive.pinBy(upkeep::pins);
+        tables.holdDeletions(upkeep::holdsDeletion);
+    }
+
+    public void changed(TableRecord record) {
+        upkeep.changed(record);
+    }
+
+    public void tick() {
+        upkeep.tick();
+    }
+
+    public boolean isQuiet() {
+        return upkeep.isQuiet();
+    }
+
+    public void request(AdminRequest.AboutBackups request, Consumer<AdminResponse> reply) {
+        if (context.records().isLoaded() && context.records().level() < FeatureLevel.RESTORES) {
+            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(request), reply);
+            return;
+        }
+        long deadlineNanos = context.nowNanos() + WAIT_NANOS;
+        whenLoaded(
+                deadlineNanos,
+                reply,
+                () -> {
+                    switch (request) {
+                        case AdminRequest.CreateBackup create ->
+                                create(create, deadlineNanos, reply);
+                        case AdminRequest.DescribeBackup(Backup.Key key) ->
+                                context.answerAsLeader(
+                                        () -> AdminResponse.Backups.of(records.find(key)), reply);
+                        case AdminRequest.ListBackups list ->
+                                context.answerAsLeader(() -> list(list), reply);
+                        case AdminRequest.DeleteBackup(Backup.Key key) ->
+                                context.submit(
+                                        new BackupTask.Delete(context, rules, key, reply), reply);
+                        case AdminRequest.RestoreBackup restore -> restore(restore, reply);
+                    }
+                });
+    }
+
+    /** Stores the record of an available backup of another cluster, unless it is there. */
+    public void adopt(Backup backup, Consumer<AdminResponse> reply) {
+        context.submit(new BackupTask.Adopt(context, rules, backup, reply), reply);
+    }
+
+    private void whenLoaded(long deadlineNanos, Consumer<AdminResponse> reply, Runnable then) {
+        if (context.records().isLoaded() && records.isLoaded()) {
+            then.run();
+        } else if (context.records().isInDoubt() || context.nowNanos() - deadlineNanos >= 0) {
+            reply.accept(new AdminResponse.NotLeader(Optional.empty()));
+        } else {
+            upkeep.load();
+            context.after(POLL_NANOS, () -> whenLoaded(deadlineNanos, reply, then));
+        }
+    }
+
+    private void create(
+            AdminRequest.CreateBackup request, long deadlineNanos, Consumer<AdminResponse> reply) {
+        Consumer<AdminResponse> answer =
+                response -> {
+                    if (response instanceof AdminResponse.Backups created
+                            && context.host().settlesAtOnce()) {
+                        // Clients of the service count on a small backup being available at once.
+                        Backup.Key key = created.backups().getFirst().key();
+                        archive.settleUntil(
+                                () -> records.find(key).filter(Backup::isCreating).isEmpty(),
+                                deadlineNanos - context.nowNanos(),
+                                () -> reply.accept(response));
+                    } else {
+                        reply.accept(response);
+                    }
+                };
+        context.submit(new BackupTask.Create(context, rules, request, answer), reply);
+    }
+
+    private AdminResponse list(AdminRequest.ListBackups request) {
+        int limit = request.query().limit();
+        List<Backup> found =
+                records.of(request.accountId())
+                        .filter(request.query()::takes)
+                        .limit(limit + 1L)
+                        .map(Backup::summary)
+                        .toList();
+        return new AdminResponse.Backups(
+                found.subList(0, Math.min(found.size(), limit)), found.size() > limit);
+    }
+
+    private void restore(AdminRequest.RestoreBackup request, Consumer<AdminResponse> reply) {
+        Backup backup =
+                records.find(request.key())
+                        .filter(found -> !found.hasFailed() && !records.isRemoving(found.key()))
+                        .orElse(null);
+        if (backup == null) {
+            context.answerAsLeader(() -> AdminResponse.Backups.of(Optional.empty()), reply);
+            return;
+        }
+        Optional<ApiError> refusal = rules.refusalToRestore(backup);
+        if (refusal.isPresent()) {
+            context.answerAsLeader(() -> new AdminResponse.Failed(refusal.get()), reply);
+            return;
+        }
+        TableMoment moment = backup.moment().orElseThrow();
+        Restore restore =
+                new Restore(
+                        moment.table(),
+                        backup.table().name(),
+                        TimeUnit.MICROSECONDS.toMillis(moment.atMicros()),
+                        Restore.Phase.LOADING,
+                        new Restore.FromBackup(backup.id(), moment.epoch(), moment.old()));
+        TableDescriptor target = request.target();
+        Runnable release = rules.reserve(backup);
+        tables.create(
+                new AdminRequest.CreateTable(
+                        target.withSettings(target.settings().withRestore(restore))),
+                response -> {
+                    release.run();
+                    reply.accept(response);
+                });
+    }
+}

@@ -1,0 +1,316 @@
+package dev.stator.core.autoadmin.backups;
+
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.records.BackupRecords;
+import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.Backup;
+import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Changes the records of backups on auto-admin's own behalf, by one task at a time. It completes
+ * those that are being created, begins the system backups of deleted tables, and removes what has
+ * expired. It also tells the archive which moments to keep.
+ */
+final class BackupUpkeep {
+    /** How long the record of a failed backup tells the reason, from its creation. */
+    static final long FAILED_KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final AdminContext context;
+    private final ArchiveAdmin archive;
+    private final BackupRules rules;
+    private final BackupRecords records;
+    private final NavigableMap<Backup.Key, Creation> creations = new TreeMap<>();
+
+    /**
+     * The tables with point-in-time recovery that are being deleted and may lack a system backup.
+     */
+    private final NavigableSet<TableId> deleted = new TreeSet<>();
+
+    private List<ArchiveAssignment.Pin> pins = List.of();
+    private long pinnedChanges;
+    private long pinnedEpoch;
+    private long followedChanges;
+    private long reviewedNanos;
+    private long lostTold;
+    private boolean hasSurplus;
+    private boolean isBusy;
+
+    BackupUpkeep(AdminContext context, ArchiveAdmin archive, BackupRules rules) {
+        this.context = context;
+        this.archive = archive;
+        this.rules = rules;
+        this.records = context.records().backups();
+    }
+
+    /**
+     * A backup without a moment pins its time, which brings its table into the archive. That is the
+     * first microsecond of a millisecond, so the archive does not freeze the later moment with it.
+     */
+    List<ArchiveAssignment.Pin> pins() {
+        long epoch = context.records().epoch().epoch();
+        if (pinnedChanges != records.changes() || pinnedEpoch != epoch) {
+            pinnedChanges = records.changes();
+            pinnedEpoch = epoch;
+            pins =
+                    List.copyOf(
+                            records.all().stream()
+                                    .flatMap(backup -> pinOf(backup, epoch).stream())
+                                    .toList());
+        }
+        return pins;
+    }
+
+    /** An epoch that was left keeps the pins of its last manifest. */
+    private static Optional<ArchiveAssignment.Pin> pinOf(Backup backup, long epoch) {
+        Optional<ArchiveAssignment.Pin> pin =
+                backup.moment()
+                        .filter(moment -> moment.old().isEmpty() && moment.epoch() == epoch)
+                        .map(BackupRules::pinOf);
+        return pin.isEmpty() && backup.isCreating()
+                ? Optional.of(
+                        new ArchiveAssignment.Pin(
+                                backup.table().id(),
+                                TimeUnit.MILLISECONDS.toMicros(backup.createdMillis())))
+                : pin;
+    }
+
+    void changed(TableRecord record) {
+        if (record.status() == TableStatus.DELETING
+                && record.table().settings().recovery() != null
+                && archive.isAvailable()) {
+            deleted.add(record.id());
+        }
+    }
+
+    /** Returns whether a table waits for its system backup's record, or for a client's backup. */
+    boolean holdsDeletion(TableRecord table) {
+        return archive.isAvailable()
+                && (!records.isLoaded()
+                        || deleted.contains(table.id())
+                        || backupsOf(table)
+                                .anyMatch(backup ->
+                                        backup.type() == Backup.Type.USER && backup.isCreating()));
+    }
+
+    private Stream<Backup> backupsOf(TableRecord table) {
+        // The tables of adopted backups had their identifiers in another cluster.
+        return records.of(table.table().accountId())
+                .filter(backup -> backup.table().identity().equals(table.table().identity()));
+    }
+
+    boolean isQuiet() {
+        return creations.isEmpty() && deleted.isEmpty() && !isBusy;
+    }
+
+    void load() {
+        run(Runnable::run);
+    }
+
+    void tick() {
+        if (!archive.isAvailable()) {
+            return;
+        }
+        if (!records.isLoaded()) {
+            load();
+            return;
+        }
+        if (followedChanges != records.changes()
+                || context.nowNanos() - reviewedNanos >= REVIEW_NANOS) {
+            review();
+        }
+        creations.values().forEach(Creation::tick);
+        if (!isBusy
+                && (hasSurplus
+                        || !deleted.isEmpty()
+                        || creations.values().stream()
+                                .anyMatch(creation -> creation.next().isPresent()))) {
+            run(this::changeOne);
+        }
+    }
+
+    private void review() {
+        follow();
+        reviewedNanos = context.nowNanos();
+        hasSurplus = surplus().isPresent();
+        List<Backup> lost = records.all().stream().filter(rules::isLost).toList();
+        if (lost.size() > lostTold) {
+            context.journal()
+                    .note(
+                            "the archive has lost items of %d backups, such as %s"
+                                    .formatted(lost.size(), nameOf(lost.getLast())));
+        }
+        lostTold = lost.size();
+    }
+
+    private void follow() {
+        followedChanges = records.changes();
+        creations
+                .values()
+                .removeIf(creation ->
+                        !records.find(creation.backup().key())
+                                .equals(Optional.of(creation.backup())));
+        for (Backup backup : records.all()) {
+            if (backup.isCreating()) {
+                creations.computeIfAbsent(
+                        backup.key(), _ -> new Creation(context, archive, rules, backup));
+            }
+        }
+    }
+
+    /** Writes one change, if one is still due. A new task follows at once, until none is. */
+    private void changeOne(Runnable finished) {
+        Runnable goOn =
+                () -> {
+                    finished.run();
+                    context.next(this::tick);
+                };
+        if (!deleted.isEmpty()) {
+            beginSystemBackup(deleted.first(), goOn);
+            return;
+        }
+        follow();
+        for (Creation creation : creations.values()) {
+            Optional<Backup> next = creation.next().map(creation.backup()::in);
+            if (next.isPresent()) {
+                records.put(
+                        next.get(),
+                        commit -> {
+                            if (commit == Commit.DONE
+                                    && next.get().state() instanceof Backup.Failed(String reason)) {
+                                context.journal()
+                                        .note(nameOf(next.get()) + " has failed: " + reason);
+                            }
+                            goOn.run();
+                        });
+                return;
+            }
+        }
+        hasSurplus = false;
+        surplus().ifPresentOrElse(old -> remove(old, goOn), finished);
+    }
+
+    private void beginSystemBackup(TableId id, Runnable then) {
+        TableRecord table =
+                context.tables()
+                        .find(id)
+                        .filter(found ->
+                                backupsOf(found)
+                                        .noneMatch(backup -> backup.type() == Backup.Type.SYSTEM))
+                        .orElse(null);
+        if (table == null) {
+            deleted.remove(id);
+            then.run();
+        } else {
+            records.put(
+                    rules.newBackup(
+                            table,
+                            Backup.Type.SYSTEM,
+                            table.table().name() + "$DeletedTableBackup"),
+                    _ -> then.run());
+        }
+    }
+
+    private void remove(Backup old, Runnable then) {
+        records.remove(
+                old.key(),
+                commit -> {
+                    if (commit == Commit.DONE && !old.hasFailed() && !hasExpired(old)) {
+                        context.journal()
+                                .note(
+                                        nameOf(old)
+                                                + " is deleted early, because there are too many system backups");
+                    }
+                    then.run();
+                });
+    }
+
+    /**
+     * Returns a backup that has expired, or the oldest where those that no client owns are too
+     * many.
+     */
+    private Optional<Backup> surplus() {
+        List<Backup> unowned =
+                records.all().stream().filter(backup -> !BackupRules.isOwn(backup)).toList();
+        List<Backup> most =
+                unowned.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        backup -> backup.table().accountId(),
+                                        TreeMap::new,
+                                        Collectors.toList()))
+                        .values()
+                        .stream()
+                        .max(Comparator.comparingInt(List::size))
+                        .orElse(List.of());
+        boolean areTooMany =
+                most.size() > BackupRules.PER_ACCOUNT_MAX
+                        || records.sizeBytes(backup -> !BackupRules.isOwn(backup))
+                                > BackupRules.BYTES_MAX;
+        return Stream.concat(
+                        unowned.stream().filter(this::hasExpired),
+                        areTooMany
+                                ? most.stream()
+                                        .sorted(Comparator.comparing(backup -> !backup.hasFailed()))
+                                : Stream.empty())
+                .filter(backup -> rules.use(backup).isEmpty())
+                .findFirst();
+    }
+
+    /** A clock that jumps ahead must not end backups, so most windows must have come as far. */
+    private boolean hasExpired(Backup backup) {
+        if (backup.hasFailed()) {
+            return context.wallMillis() >= backup.createdMillis() + FAILED_KEPT_MILLIS;
+        }
+        long expiryMillis = backup.expiryMillis().orElse(Long.MAX_VALUE);
+        if (context.wallMillis() < expiryMillis) {
+            return false;
+        }
+        List<ArchiveStatus.Window> live =
+                archive.status().stream()
+                        .flatMap(status -> status.windows().stream())
+                        .filter(window -> archive.isArchived(window.table()))
+                        .toList();
+        long behind =
+                live.stream()
+                        .filter(window ->
+                                TimeUnit.MICROSECONDS.toMillis(window.latestMicros())
+                                        < expiryMillis)
+                        .count();
+        return archive.status().isPresent() && 2 * behind < Math.max(1, live.size());
+    }
+
+    private static String nameOf(Backup backup) {
+        return "the backup '%s' (%s)".formatted(backup.name(), backup.key().path());
+    }
+
+    private void run(Consumer<Runnable> work) {
+        if (isBusy) {
+            return;
+        }
+        isBusy = true;
+        Runnable finished =
+                () -> {
+                    isBusy = false;
+                    context.tasks().finished();
+                };
+        context.tasks().submit(() -> records.load(() -> work.accept(finished)));
+    }
+}

@@ -1,0 +1,209 @@
+package dev.stator.core.operations.backups;
+
+import dev.stator.core.operations.api.BackupRequest;
+import dev.stator.core.operations.api.BackupResponse;
+import dev.stator.core.operations.api.CreateBackupResponse;
+import dev.stator.core.operations.api.ListBackupsResponse;
+import dev.stator.core.operations.api.RestoreTableResponse;
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.operations.context.TableReference;
+import dev.stator.core.operations.tables.RestoredTables;
+import dev.stator.core.operations.tables.TableDescriptions;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.BackupQuery;
+import dev.stator.core.wire.TableContents;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.table.TableDescriptor;
+import java.util.LinkedHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Creates, describes, lists, deletes and restores backups (API reference, CreateBackup and
+ * RestoreTableFromBackup). The router checks ARNs and overrides; auto-admin checks the states.
+ */
+public final class BackupOperations {
+    private static final String ARN_PART = "/backup/";
+    private static final int ARN_LENGTH_MAX = 1_024;
+
+    private BackupOperations() {}
+
+    public static void start(BackupRequest request, OperationContext context) {
+        switch (request) {
+            case BackupRequest.Create create -> create(create, context);
+            case BackupRequest.Describe(String arn) ->
+                    askAbout(
+                            arn,
+                            AdminRequest.DescribeBackup::new,
+                            context,
+                            backup -> context.answer(described(backup, context)));
+            case BackupRequest.Delete(String arn) ->
+                    askAbout(
+                            arn,
+                            AdminRequest.DeleteBackup::new,
+                            context,
+                            backup ->
+                                    context.answer(
+                                            described(
+                                                    backup,
+                                                    BackupResponse.Status.DELETED,
+                                                    context)));
+            case BackupRequest.Listing list -> list(list, context);
+            case BackupRequest.RestoreTable restore ->
+                    askAbout(
+                            restore.backupArn(),
+                            AdminRequest.DescribeBackup::new,
+                            context,
+                            backup -> restore(restore, backup, context));
+        }
+    }
+
+    /** An auto-admin of any version says whether the table is missing. */
+    private static void create(BackupRequest.Create request, OperationContext context) {
+        String name = ControlPlane.tableName(context, request.tableName());
+        ContinuousBackups.withTable(
+                name,
+                "Table not found: " + name,
+                context,
+                _ ->
+                        ask(
+                                new AdminRequest.CreateBackup(
+                                        context.accountId(), name, request.backupName()),
+                                context,
+                                created ->
+                                        context.answer(
+                                                new CreateBackupResponse(
+                                                        described(
+                                                                created.backups().getFirst(),
+                                                                context)))));
+    }
+
+    private static void list(BackupRequest.Listing request, OperationContext context) {
+        BackupQuery query =
+                new BackupQuery(
+                        request.tableName().map(given -> ControlPlane.tableName(context, given)),
+                        request.types(),
+                        request.fromMillis(),
+                        request.beforeMillis(),
+                        request.startAfterArn().map(arn -> keyOf(arn, context)),
+                        request.limit());
+        ask(
+                new AdminRequest.ListBackups(context.accountId(), query),
+                context,
+                found ->
+                        context.answer(
+                                new ListBackupsResponse(
+                                        found.backups().stream()
+                                                .map(each -> described(each, context))
+                                                .toList(),
+                                        found.more())));
+    }
+
+    private static void restore(
+            BackupRequest.RestoreTable request, Backup backup, OperationContext context) {
+        TableDescriptor target =
+                RestoredTables.of(
+                        backup.table(), request.targetTableName(), request.overrides(), context);
+        context.callAdmin(
+                new AdminRequest.RestoreBackup(backup.key(), target),
+                response -> {
+                    switch (response) {
+                        case AdminResponse.Table(TableDescriptor table, TableContents contents) ->
+                                context.answer(
+                                        new RestoreTableResponse(
+                                                TableDescriptions.at(context)
+                                                        .describe(table, contents)));
+                        case AdminResponse.Backups _ -> context.fail(notFound(request.backupArn()));
+                        case AdminResponse.Failed(ApiError error) -> context.fail(error);
+                        default -> ControlPlane.unexpected(context, response);
+                    }
+                });
+    }
+
+    private static TableReference tableOf(String arn) {
+        int at = arn.lastIndexOf(ARN_PART);
+        if (!arn.startsWith("arn:") || at < 0 || arn.length() > ARN_LENGTH_MAX) {
+            throw ApiException.validation("Invalid Backup ARN");
+        }
+        return TableReference.parse(arn.substring(0, at));
+    }
+
+    private static Backup.Key keyOf(String arn, OperationContext context) {
+        TableReference table = tableOf(arn);
+        table.checkAccount(context);
+        return new Backup.Key(
+                context.accountId(),
+                table.name(),
+                arn.substring(arn.lastIndexOf(ARN_PART) + ARN_PART.length()));
+    }
+
+    /** Goes on with the backup of an ARN. The API has no state for one that has failed. */
+    private static void askAbout(
+            String arn,
+            Function<Backup.Key, AdminRequest> request,
+            OperationContext context,
+            Consumer<Backup> then) {
+        Backup.Key key = keyOf(arn, context);
+        if (!tableOf(arn).isOfRegion(context)) {
+            throw new ApiException(notFound(arn));
+        }
+        ask(
+                request.apply(key),
+                context,
+                found -> {
+                    if (found.backups().isEmpty()) {
+                        context.fail(notFound(arn));
+                    } else if (found.backups().getFirst().state()
+                            instanceof Backup.Failed(String reason)) {
+                        context.fail(notFound(arn + ". It has failed: " + reason));
+                    } else {
+                        then.accept(found.backups().getFirst());
+                    }
+                });
+    }
+
+    private static ApiError notFound(String what) {
+        return new ApiError.BackupNotFound("Backup not found: " + what);
+    }
+
+    private static void ask(
+            AdminRequest request, OperationContext context, Consumer<AdminResponse.Backups> then) {
+        context.callAdmin(
+                request,
+                response -> {
+                    switch (response) {
+                        case AdminResponse.Backups found -> then.accept(found);
+                        case AdminResponse.Failed(ApiError error) -> context.fail(error);
+                        default -> ControlPlane.unexpected(context, response);
+                    }
+                });
+    }
+
+    private static BackupResponse described(Backup backup, OperationContext context) {
+        return described(
+                backup,
+                backup.isCreating()
+                        ? BackupResponse.Status.CREATING
+                        : BackupResponse.Status.AVAILABLE,
+                context);
+    }
+
+    private static BackupResponse described(
+            Backup backup, BackupResponse.Status status, OperationContext context) {
+        TableDescriptor table = backup.table();
+        return new BackupResponse(
+                backup,
+                TableReference.arn(context.region(), table.accountId(), table.name())
+                        + ARN_PART
+                        + backup.id(),
+                status,
+                TableDescriptions.at(context)
+                        .describe(
+                                table,
+                                new TableContents(backup.contents(), new LinkedHashMap<>())));
+    }
+}

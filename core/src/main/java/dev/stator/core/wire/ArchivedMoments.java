@@ -1,0 +1,32 @@
+package dev.stator.core.wire;
+
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.model.table.TableId;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What backups need to know of a published manifest. It stays on the archivist's node.
+ *
+ * @param wholePins the pins at which the manifest gives all keys of their tables
+ * @param reaches by table
+ * @param givenUp the archived tables that do not fit into the archive's bound of size
+ * @param isFull whether pins keep the archive above the size that its bound allows
+ */
+public record ArchivedMoments(
+        Set<Pin> wholePins, Map<TableId, Reach> reaches, Set<TableId> givenUp, boolean isFull) {
+    public static final ArchivedMoments NONE =
+            new ArchivedMoments(Set.of(), Map.of(), Set.of(), false);
+
+    /**
+     * How far the archive has a table, by a measure that needs no clock.
+     *
+     * @param demand the archive has every write that was acknowledged before this demand
+     * @param highestMicros no write that the archive has is stamped later
+     */
+    public record Reach(long demand, long highestMicros) {}
+
+    public Reach reachOf(TableId table) {
+        return reaches.getOrDefault(table, new Reach(0, 0));
+    }
+}

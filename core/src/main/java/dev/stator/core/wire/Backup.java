@@ -1,0 +1,116 @@
+package dev.stator.core.wire;
+
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableSchema;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The record of a backup. Its items are those of one moment in the archive, which a pin keeps.
+ *
+ * @param id the last part of its ARN. Identifiers sort by the time of creation
+ * @param table as it was at the call, without partitions and tags
+ * @param contents what was last counted in the table
+ */
+public record Backup(
+        String id,
+        String name,
+        Type type,
+        TableDescriptor table,
+        Contents contents,
+        long createdMillis,
+        State state) {
+    /** As long as DynamoDB keeps the backup of a deleted table. */
+    private static final long SYSTEM_KEPT_MILLIS = TimeUnit.DAYS.toMillis(35);
+
+    /** Who has made it, with the names of the API. */
+    public enum Type {
+        USER,
+        SYSTEM
+    }
+
+    /** How far it has come. */
+    public sealed interface State {}
+
+    /**
+     * It is not restorable yet.
+     *
+     * @param moment empty until the archive has all that was acknowledged before the call
+     */
+    public record Creating(Optional<TableMoment> moment) implements State {}
+
+    /** The archive has the table at the moment, and this record. */
+    public record Available(TableMoment moment) implements State {}
+
+    /** It will never be available. The record stays for a while, to tell the reason. */
+    public record Failed(String reason) implements State {}
+
+    /** The parts of a backup's ARN. */
+    public record Key(String accountId, String tableName, String id) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER =
+                Comparator.comparing(Key::accountId)
+                        .thenComparing(Key::id)
+                        .thenComparing(Key::tableName);
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+
+        /** Returns the key as one text, which no table's key equals. */
+        public String path() {
+            return accountId + "/" + tableName + "/backup/" + id;
+        }
+    }
+
+    /** Returns an identifier in the service's form. That of a system backup has the number zero. */
+    public static String idOf(long createdMillis, int number) {
+        return String.format(Locale.ROOT, "%014d-%08x", createdMillis, number);
+    }
+
+    public Key key() {
+        return new Key(table.accountId(), table.name(), id);
+    }
+
+    public Optional<TableMoment> moment() {
+        return switch (state) {
+            case Creating creating -> creating.moment();
+            case Available available -> Optional.of(available.moment());
+            case Failed _ -> Optional.empty();
+        };
+    }
+
+    public boolean isCreating() {
+        return state instanceof Creating;
+    }
+
+    public boolean hasFailed() {
+        return state instanceof Failed;
+    }
+
+    public OptionalLong expiryMillis() {
+        return type == Type.SYSTEM
+                ? OptionalLong.of(createdMillis + SYSTEM_KEPT_MILLIS)
+                : OptionalLong.empty();
+    }
+
+    public Backup in(State next) {
+        return new Backup(id, name, type, table, contents, createdMillis, next);
+    }
+
+    /** Returns the record without the table's indexes, which lists do not show. */
+    public Backup summary() {
+        return new Backup(
+                id,
+                name,
+                type,
+                table.withSchema(TableSchema.of(table.key())),
+                contents,
+                createdMillis,
+                state);
+    }
+}

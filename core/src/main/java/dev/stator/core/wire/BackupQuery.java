@@ -1,0 +1,32 @@
+package dev.stator.core.wire;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses among the backups of an account. They are listed in the order of their creation.
+ *
+ * @param fromMillis the earliest time of creation
+ * @param beforeMillis the first time of creation that is too late
+ * @param startAfter need not exist any more
+ */
+public record BackupQuery(
+        Optional<String> tableName,
+        List<Backup.Type> types,
+        long fromMillis,
+        long beforeMillis,
+        Optional<Backup.Key> startAfter,
+        int limit) {
+    public BackupQuery {
+        types = List.copyOf(types);
+    }
+
+    public boolean takes(Backup backup) {
+        return !backup.hasFailed()
+                && types.contains(backup.type())
+                && tableName.map(backup.table().name()::equals).orElse(true)
+                && fromMillis <= backup.createdMillis()
+                && backup.createdMillis() < beforeMillis
+                && startAfter.map(key -> key.compareTo(backup.key()) < 0).orElse(true);
+    }
+}

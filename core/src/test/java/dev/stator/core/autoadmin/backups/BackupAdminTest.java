@@ -1,0 +1,317 @@
+package dev.stator.core.autoadmin.backups;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.jobs.ScriptedNode;
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobProgress;
+import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.operations.tables.RestoredTables;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
+import dev.stator.core.wire.ArchivedMoments.Reach;
+import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.BackupQuery;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how auto-admin takes backups through their states, with a scripted archive. */
+class BackupAdminTest {
+    private static final String SOURCE = "orders";
+    private static final long MICROS = 1_000;
+
+    private final SmallWorld world = new SmallWorld(1);
+    private final Map<NodeId, ScriptedNode> nodes = new TreeMap<>();
+    private final Map<TableId, Reach> reaches = new TreeMap<>();
+    private List<Window> windows = List.of();
+    private Set<Pin> wholePins = Set.of();
+    private boolean isFull;
+    private TableId source = TableId.NONE;
+
+    @BeforeEach
+    void createSource() {
+        world.hosts.forEach((id, host) -> {
+            ScriptedNode node = new ScriptedNode(world, () -> Optional.of(windows));
+            node.moments = () -> new ArchivedMoments(wholePins, reaches, Set.of(), isFull);
+            nodes.put(id, node);
+            host.archive = Optional.of(node);
+            host.worker = node;
+        });
+        world.lead(NODE_A);
+        world.run(500);
+        world.ask(new AdminRequest.CreateTable(wanted(SOURCE)));
+        world.run(1_000);
+        source = world.store.table(ACCOUNT, SOURCE).orElseThrow().id();
+    }
+
+    private ScriptedNode leader() {
+        return Objects.requireNonNull(nodes.get(world.systemLeader().orElseThrow()));
+    }
+
+    private List<Pin> pins() {
+        return Objects.requireNonNull(leader().assignment).pins();
+    }
+
+    private static AdminRequest creation() {
+        return new AdminRequest.CreateBackup(ACCOUNT, SOURCE, "nightly");
+    }
+
+    private List<Backup> ask(AdminRequest request) {
+        return ((AdminResponse.Backups) world.ask(request)).backups();
+    }
+
+    private Backup create() {
+        return ask(creation()).getFirst();
+    }
+
+    private Backup now(Backup backup) {
+        return ask(new AdminRequest.DescribeBackup(backup.key())).getFirst();
+    }
+
+    private List<Backup> systemBackups() {
+        return ask(
+                new AdminRequest.ListBackups(
+                        ACCOUNT,
+                        new BackupQuery(
+                                Optional.empty(),
+                                List.of(Backup.Type.SYSTEM),
+                                0,
+                                Long.MAX_VALUE,
+                                Optional.empty(),
+                                10)));
+    }
+
+    private ApiError refused(AdminRequest request) {
+        return ((AdminResponse.Failed) world.ask(request)).error();
+    }
+
+    private AdminRequest restore(Backup backup, String target) {
+        return new AdminRequest.RestoreBackup(
+                backup.key(), RestoredTables.copyOf(backup.table(), target, 0));
+    }
+
+    /** Lets the archive have a table up to a demand that begins after this call. */
+    private void reach(TableId table, long highestMicros) {
+        long before = leader().demand;
+        for (int i = 0; i < 100 && leader().demand == before; i++) {
+            world.run(500);
+        }
+        reaches.put(table, new Reach(leader().demand, highestMicros));
+        world.run(300);
+    }
+
+    private Backup complete(Backup backup) {
+        reach(source, 0);
+        wholePins = Set.copyOf(pins());
+        reach(TableId.NONE, 0);
+        assertThat(now(backup).state()).isInstanceOf(Backup.Available.class);
+        return now(backup);
+    }
+
+    private static long momentOf(Backup backup) {
+        return backup.moment().orElseThrow().atMicros();
+    }
+
+    @Test
+    void aBackupWaitsForADemandAfterItsCallAndTakesTheHighestTimestamp() {
+        create();
+        reach(source, 0);
+        Backup backup = create();
+        long aheadMicros = (backup.createdMillis() + 60_000) * MICROS;
+        world.run(1_000);
+        assertThat(now(backup).moment()).isEmpty();
+
+        reach(source, aheadMicros);
+        assertThat(momentOf(now(backup))).isEqualTo(aheadMicros + MICROS - 1);
+        reach(TableId.NONE, 0);
+        assertThat(now(backup).isCreating()).isTrue();
+        assertThat(refused(restore(backup, "early"))).isInstanceOf(ApiError.BackupInUse.class);
+        assertThat(refused(new AdminRequest.DeleteBackup(backup.key())))
+                .isInstanceOf(ApiError.BackupInUse.class);
+
+        assertThat(momentOf(complete(backup))).isEqualTo(aheadMicros + MICROS - 1);
+    }
+
+    @Test
+    void aBackupIsAvailableOnlyOnceTheArchiveHasItsRecord() {
+        Backup backup = create();
+        reach(source, 0);
+        wholePins = Set.copyOf(pins());
+        world.run(2_000);
+
+        assertThat(now(backup).isCreating()).isTrue();
+        complete(backup);
+    }
+
+    @Test
+    void aMomentInAGapGivesWayToALaterOne() {
+        Backup backup = create();
+        reach(source, 0);
+        long first = momentOf(now(backup));
+
+        windows =
+                List.of(
+                        new Window(
+                                source, 0, first + 5_000, List.of(new Gap(first - 9, first + 9))));
+        reach(source, 0);
+
+        assertThat(pins()).containsExactly(new Pin(source, first + 5_000));
+    }
+
+    @Test
+    void aDeletedTableStaysUntilItsBackupIsAvailableAndEveryAssignmentHasThePin() {
+        Backup backup = create();
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(5_000);
+        world.lead(NODE_B);
+        world.run(5_000);
+        assertThat(world.store.table(ACCOUNT, SOURCE)).isPresent();
+        assertThat(refused(creation())).isInstanceOf(ApiError.TableInUse.class);
+
+        Pin pin = new Pin(source, momentOf(complete(backup)));
+        world.run(5_000);
+        world.lead(NODE_A);
+        leader().assignments.clear();
+        world.run(1_000);
+
+        assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
+        assertThat(systemBackups()).isEmpty();
+        assertThat(leader().assignments)
+                .isNotEmpty()
+                .allMatch(each -> each.pins().equals(List.of(pin)));
+        ask(new AdminRequest.DeleteBackup(backup.key()));
+        world.run(300);
+        assertThat(pins()).isEmpty();
+    }
+
+    @Test
+    void aBackupFeedsOneRestoreAtATime() {
+        Backup backup = complete(create());
+        long first = world.begin(restore(backup, "first"));
+        long second = world.begin(restore(backup, "second"));
+        world.run(4_000);
+
+        assertThat(List.of(world.answer(first), world.answer(second)))
+                .hasExactlyElementsOfTypes(AdminResponse.Table.class, AdminResponse.Failed.class);
+        assertThat(((JobOrder.Load) leader().orders.getFirst().task()).source())
+                .isEqualTo(backup.moment().orElseThrow());
+        assertThat(refused(new AdminRequest.DeleteBackup(backup.key())))
+                .isInstanceOf(ApiError.BackupInUse.class);
+
+        leader().report(JobWorker.State.DONE, JobProgress.NONE, "");
+        world.run(3_000);
+        assertThat(ask(new AdminRequest.DeleteBackup(backup.key()))).containsExactly(backup);
+    }
+
+    @Test
+    void aBackupWhoseItemsAreLostIsNamedAndNotRestored() {
+        Backup backup = complete(create());
+
+        wholePins = Set.of();
+        world.run(12_000);
+
+        assertThat(refused(restore(backup, "lost")).message()).contains("has lost items");
+        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains(backup.id());
+    }
+
+    @Test
+    void aTimestampFarAheadFailsTheBackupWithItsCause() {
+        Backup backup = create();
+
+        reach(source, (world.wallMillis() + 3_600_000) * MICROS);
+
+        assertThat(((Backup.Failed) now(backup).state()).reason()).contains("a clock was ahead");
+        assertThat(pins()).isEmpty();
+        assertThat(refused(creation()).message()).contains("a clock was ahead");
+    }
+
+    @Test
+    void anOutageAndAFullArchiveRefuseNewBackups() {
+        Backup stuck = create();
+        leader().error = "connection refused";
+        assertThat(refused(creation()))
+                .isInstanceOf(ApiError.ContinuousBackupsUnavailable.class)
+                .matches(error -> error.message().contains("connection refused"));
+        assertThat(ask(new AdminRequest.DeleteBackup(stuck.key()))).hasSize(1);
+
+        leader().error = "";
+        Backup kept = complete(create());
+        isFull = true;
+        assertThat(refused(creation())).isInstanceOf(ApiError.LimitExceeded.class);
+        assertThat(now(kept)).isEqualTo(kept);
+    }
+
+    @Test
+    void anAccountHasAThousandBackupsAtMost() {
+        for (int i = 0; i < BackupRules.PER_ACCOUNT_MAX; i++) {
+            create();
+        }
+
+        assertThat(refused(creation()).message()).contains("limit of 1000 backups");
+    }
+
+    private long deleteWithRecovery() {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        long settledMicros = world.wallMillis() * MICROS;
+        windows = List.of(new Window(source, 0, settledMicros, List.of()));
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(5_000);
+        assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
+        return settledMicros;
+    }
+
+    @Test
+    void aSystemBackupTakesTheEndOfTheWindowAfterTheLastMarks() {
+        long settledMicros = deleteWithRecovery();
+        Backup backup = systemBackups().getFirst();
+        assertThat(backup.name()).isEqualTo("orders$DeletedTableBackup");
+        assertThat(backup.id()).endsWith("-00000000");
+        assertThat(backup.moment()).isEmpty();
+
+        windows = List.of(new Window(source, 0, settledMicros + 7_500, List.of()));
+        reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, 0));
+        world.run(300);
+
+        assertThat(momentOf(now(backup))).isEqualTo(settledMicros + 6_999);
+        assertThat(refused(new AdminRequest.DeleteBackup(backup.key())))
+                .isInstanceOf(ApiError.Validation.class);
+    }
+
+    @Test
+    void aSystemBackupWithoutLastMarksTakesWhatThereIsAndExpires() {
+        long settledMicros = deleteWithRecovery();
+        world.run((int) TimeUnit.NANOSECONDS.toMillis(Creation.LAST_MARKS_NANOS));
+        Backup backup = complete(systemBackups().getFirst());
+        assertThat(momentOf(backup)).isEqualTo(settledMicros - 1);
+
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(35);
+        windows = List.of(new Window(TableId.NONE, 0, settledMicros, List.of()));
+        world.run(11_000);
+        assertThat(systemBackups()).as("while one clock alone has reached the expiry").hasSize(1);
+
+        windows = List.of(new Window(TableId.NONE, 0, world.wallMillis() * MICROS, List.of()));
+        world.run(11_000);
+        assertThat(systemBackups()).isEmpty();
+        assertThat(pins()).isEmpty();
+    }
+}

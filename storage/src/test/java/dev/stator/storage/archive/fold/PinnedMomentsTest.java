@@ -1,0 +1,186 @@
+package dev.stator.storage.archive.fold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.ArchivedMoments.Reach;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.read.NotRestorableException;
+import java.io.IOException;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** What backups need of the archivist: how far it has a table, and pins that nothing changes. */
+class PinnedMomentsTest {
+    private static final long SECOND = TestArchive.SECOND;
+    private static final long DAY = TestArchive.DAY;
+    private static final int BOUND_BYTES = 400_000;
+
+    private final FaultyStore store = new FaultyStore(new Random(1));
+    private final TestArchive archive =
+            new TestArchive(
+                    store,
+                    BlockSeal.PLAIN,
+                    ArchivistOptions.of(1 << 20).withSizeBound(BOUND_BYTES));
+    private final OneGroup log = new OneGroup(archive, 1);
+
+    private Pin pinNow() {
+        Pin pin = new Pin(log.table, archive.nowMicros);
+        archive.pins.add(pin);
+        assertThat(archive.drain().moments().wholePins()).contains(pin);
+        return pin;
+    }
+
+    private Reach reach() {
+        return archive.drain().moments().reachOf(log.table);
+    }
+
+    @Test
+    void aDemandIsReachedOnceAllEntriesBelowItsMarkAreFolded() {
+        archive.upload(0, log.put(1, "a"), log.mark(3));
+        assertThat(reach()).isEqualTo(new Reach(3, archive.nowMicros));
+
+        ArchiveRecord.Entry second = log.put(2, "b");
+        archive.upload(0, log.mark(4));
+        assertThat(reach().demand()).isEqualTo(3);
+
+        ArchiveRecord.Entry third = log.put(3, "c");
+        archive.upload(0, second, log.mark(5));
+        assertThat(reach().demand()).isEqualTo(4);
+
+        archive.upload(0, third);
+        assertThat(reach()).isEqualTo(new Reach(5, archive.nowMicros));
+        archive.succeed();
+        assertThat(reach()).isEqualTo(new Reach(0, archive.nowMicros));
+    }
+
+    @Test
+    void theLastMarkSettlesBeyondAWriteThatIsAheadOfIt() throws IOException {
+        ArchiveRecord.Entry ahead = log.put(1, "a");
+        long stamped = archive.nowMicros;
+        archive.nowMicros -= SECOND;
+        archive.upload(0, ahead, log.mark(ArchiveRecord.Mark.LAST));
+        archive.drain();
+
+        assertThat(log.textsAt(stamped + 999)).containsExactly("a");
+    }
+
+    @Test
+    void aWriteFromAClockThatIsBehindChangesNoPin() throws IOException {
+        archive.upload(0, log.put(1, "a"), log.put(2, "b"), log.mark());
+        Pin pin = pinNow();
+
+        archive.nowMicros -= 30 * SECOND;
+        ArchiveRecord.Entry overwrite = log.put(1, "late");
+        ArchiveRecord.Entry insert = log.put(3, "new");
+        archive.nowMicros += 60 * SECOND;
+        archive.upload(0, overwrite, insert, log.mark());
+
+        assertThat(archive.drain().findings())
+                .extracting(ArchiveStatus.Finding::kind)
+                .containsExactly(Kind.LATE_WRITE);
+        assertKeptThroughMerges(pin, "a", "b");
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("late", "b", "new");
+    }
+
+    @Test
+    void writesAfterTheClocksWentBackChangeNoPin() throws IOException {
+        archive.upload(0, log.put(1, "a"), log.mark());
+        archive.drain();
+        archive.nowMicros += DAY / 2;
+        archive.upload(0, log.put(2, "b"), log.mark());
+        Pin pin = pinNow();
+
+        archive.nowMicros -= DAY / 2;
+        archive.upload(0, log.mark(), log.put(1, "later"), log.put(3, "new"), log.mark());
+        archive.drain();
+
+        assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
+        assertKeptThroughMerges(pin, "a", "b");
+    }
+
+    @Test
+    void aPinOutlastsClocksThatWereAheadByMoreThanTheWindow() throws IOException {
+        archive.upload(0, log.put(1, "a"), log.mark());
+        Pin pin = pinNow();
+        archive.nowMicros += 30 * DAY;
+        archive.upload(0, log.mark());
+        archive.drain();
+
+        archive.nowMicros -= 30 * DAY;
+        archive.upload(0, log.mark());
+
+        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
+        assertKeptThroughMerges(pin, "a");
+    }
+
+    private void assertKeptThroughMerges(Pin pin, String... texts) throws IOException {
+        for (int day = 0; day < 4; day++) {
+            assertThat(log.textsAt(pin.micros())).as("day %d", day).containsExactly(texts);
+            archive.succeed();
+            archive.nowMicros += DAY;
+            archive.upload(0, log.mark());
+            assertThat(archive.drain().moments().wholePins()).containsExactly(pin);
+        }
+    }
+
+    @Test
+    void aDeletedTableShrinksToWhatItsPinsShow() throws IOException {
+        log.fill(0, 10, 1000);
+        Pin first = pinNow();
+        var items = archive.itemsAt(log.table, first.micros());
+        log.fill(0, 50, 1000);
+        pinNow();
+        log.fill(0, 50, 1000);
+        archive.tables.clear();
+        archive.drain();
+        archive.pins.removeLast();
+        archive.drainAfter(2 * DAY);
+
+        assertThat(archive.drainAfter(2 * DAY).manifest().storedBytes()).isLessThan(15_000);
+        assertThat(archive.itemsAt(log.table, first.micros())).isEqualTo(items);
+        assertThatThrownBy(() -> archive.itemsAt(log.table, first.micros() + 1))
+                .isInstanceOf(NotRestorableException.class);
+    }
+
+    @Test
+    void pinsThatFillTheArchiveRaiseAFindingUntilTheyAreGone() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            assertThat(archive.drain().moments().isFull()).isFalse();
+            log.fill(0, 90, 1000);
+            pinNow();
+        }
+
+        ArchiveStatus status = archive.drain();
+        assertThat(status.moments().isFull()).isTrue();
+        assertThat(status.findings())
+                .singleElement()
+                .matches(finding -> finding.kind() == Kind.TOO_LARGE && finding.isOpen());
+        assertThat(status.moments().wholePins()).hasSize(3);
+
+        archive.pins.subList(0, 2).clear();
+        status = archive.drain();
+        assertThat(status.moments().isFull()).isFalse();
+        assertThat(status.findings()).noneMatch(ArchiveStatus.Finding::isOpen);
+        assertThat(archive.itemsAt(log.table, archive.pins.getFirst().micros())).hasSize(90);
+    }
+
+    @Test
+    void aTableThatOutgrowsTheBoundLosesItsWindowAndKeepsItsPin() throws IOException {
+        log.fill(0, 20, 1000);
+        Pin pin = pinNow();
+        var items = archive.itemsAt(log.table, pin.micros());
+
+        ArchiveStatus status = log.fill(0, 600, 1000);
+
+        assertThat(status.moments().givenUp()).containsExactly(log.table);
+        assertThat(status.moments().isFull()).isFalse();
+        assertThat(status.manifest().storedBytes()).isLessThan(30_000);
+        assertThat(status.wantedBases()).isEmpty();
+        assertThat(archive.itemsAt(log.table, pin.micros())).isEqualTo(items);
+    }
+}
