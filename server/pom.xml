@@ -57,6 +57,13 @@
 
   <build>
     <finalName>${project.artifactId}</finalName>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <directory>../console/site</directory>
+        <targetPath>dev/stator/server/console/site</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
       <plugin>

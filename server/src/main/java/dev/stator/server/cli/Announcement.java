@@ -9,6 +9,7 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
+import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.launch.RunningServer;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ final class Announcement {
                         "  data      " + data,
                         "  try       " + tryIt(config.access(), url),
                         "Ctrl-C stops it.");
+        if (config.access().console()) {
+            all.add(2, console(url));
+        }
         server.warnings().forEach(warning -> all.add(all.size() - 1, "  WARNING   " + warning));
         return all;
     }
@@ -58,6 +62,9 @@ final class Announcement {
         }
         if (isRouter) {
             lines.add("  endpoint  " + url + "   " + keys(config.access().credentials()));
+            if (config.access().console()) {
+                lines.add(console(url));
+            }
         }
         lines.add("  rpc       " + self.rpc());
         lines.add("  data      " + self.dataDir());
@@ -82,6 +89,10 @@ final class Announcement {
                                                 address.getPort())
                                         + "/metrics"));
         return all;
+    }
+
+    private static String console(String url) {
+        return "  console   " + url + ConsoleSite.PATH;
     }
 
     private static String keys(List<Credential> credentials) {

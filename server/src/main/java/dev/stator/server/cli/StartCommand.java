@@ -108,7 +108,7 @@ final class StartCommand implements Callable<Integer> {
                         "",
                         "Flags win over the configuration file, whose keys are host, port, dataDir,"
                                 + " inMemory,",
-                        "region, tls, metrics, scrubPeriod, scrubRate, archive, archiveEndpoint,",
+                        "region, tls, console, metrics, scrubPeriod, scrubRate, archive, archiveEndpoint,",
                         "archiveKeyFile, archiveSpool, archiveSize, throttling, and credentials or",
                         "credentialsFile:",
                         "",

@@ -12,12 +12,14 @@ import java.util.Optional;
  *     they stay as they are
  * @param region that the cluster stands for; empty to be whichever region a client speaks to
  * @param tls what the server proves itself with; empty to speak plain HTTP
+ * @param console whether a router serves the console
  */
 public record ClientAccess(
         List<Credential> credentials,
         Optional<Path> credentialsFile,
         Optional<String> region,
-        Optional<TlsFiles> tls) {
+        Optional<TlsFiles> tls,
+        boolean console) {
     public static final String DEFAULT_REGION = "us-east-1";
 
     private static final int REGION_LENGTH_MAX = 40;
@@ -28,6 +30,19 @@ public record ClientAccess(
 
     public ClientAccess {
         credentials = List.copyOf(credentials);
+    }
+
+    /** With the console. */
+    public ClientAccess(
+            List<Credential> credentials,
+            Optional<Path> credentialsFile,
+            Optional<String> region,
+            Optional<TlsFiles> tls) {
+        this(credentials, credentialsFile, region, tls, true);
+    }
+
+    public ClientAccess withoutConsole() {
+        return new ClientAccess(credentials, credentialsFile, region, tls, false);
     }
 
     /** The region of the cluster, where nobody says which. */

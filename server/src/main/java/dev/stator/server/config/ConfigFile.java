@@ -25,9 +25,9 @@ import java.util.Set;
  * The configuration file. One layout serves both commands: {@code stator start} reads {@code host},
  * {@code port}, {@code dataDir} and {@code inMemory}; {@code stator node} reads {@code nodes}, the
  * same on all hosts, {@code featureLevel} and {@code rpcTls}; both read {@code credentials} or
- * {@code credentialsFile}, {@code region}, {@code tls}, {@code metrics}, {@code throttling}, and
- * the keys of the scrub and the archive. A key of the other command is refused like an unknown one,
- * but is told apart in the message.
+ * {@code credentialsFile}, {@code region}, {@code tls}, {@code console}, {@code metrics}, {@code
+ * throttling}, and the keys of the scrub and the archive. A key of the other command is refused
+ * like an unknown one, but is told apart in the message.
  *
  * <p>Relative paths in the file are taken from the directory that the file is in.
  */
@@ -302,7 +302,12 @@ public final class ConfigFile {
             throw top.refuse(
                     "credentials", "names no access key; leave the key out to accept every one");
         }
-        return new ClientAccess(file.map(CredentialsFile::read).orElse(inline), file, region, tls);
+        return new ClientAccess(
+                file.map(CredentialsFile::read).orElse(inline),
+                file,
+                region,
+                tls,
+                top.bool("console").orElse(true));
     }
 
     private TlsFiles tlsFiles(ConfigSection section) {

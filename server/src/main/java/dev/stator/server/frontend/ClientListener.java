@@ -5,6 +5,7 @@ import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.FileWatch;
 import dev.stator.server.config.TlsFiles;
+import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.http.ApiHandler;
 import dev.stator.server.http.HttpServer;
 import dev.stator.server.http.HttpServerConfig;
@@ -55,7 +56,8 @@ public final class ClientListener implements AutoCloseable {
         int loops = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, EVENT_LOOPS_MAX);
         HttpServerConfig config =
                 HttpServerConfig.on(endpoint.host(), endpoint.port(), loops, memory.requestBytes())
-                        .forRegion(access.regionName());
+                        .forRegion(access.regionName())
+                        .withConsole(console(access));
         try {
             HttpServer http = HttpServer.start(config, tls, verifier, handler, sharedThreads);
             watches.forEach(FileWatch::start);
@@ -63,6 +65,12 @@ public final class ClientListener implements AutoCloseable {
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);
         }
+    }
+
+    private static Optional<ConsoleSite> console(ClientAccess access) {
+        return access.console()
+                ? Optional.of(new ConsoleSite(access.regionName(), !access.credentials().isEmpty()))
+                : Optional.empty();
     }
 
     /** Returns the verifier of signatures. It accepts every key if none is configured. */

@@ -10,6 +10,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.server.auth.CallerIdentity;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.auth.SignedMessage;
+import dev.stator.server.console.ConsoleSite;
 import dev.stator.server.http.BodyDecompression.Body;
 import dev.stator.server.http.BodyDecompression.TooLargeException;
 import dev.stator.server.json.ApiJson;
@@ -53,18 +54,20 @@ final class ApiFrontDoor {
     private final HttpResponses responses;
     private final ApiHandler handler;
     private final int bodyBytesMax;
+    private final Optional<ConsoleDoor> console;
 
     ApiFrontDoor(
             ApiJson json,
             SigV4Verifier verifier,
             HttpResponses responses,
             ApiHandler handler,
-            int bodyBytesMax) {
+            HttpServerConfig config) {
         this.json = json;
         this.verifier = verifier;
         this.responses = responses;
         this.handler = handler;
-        this.bodyBytesMax = bodyBytesMax;
+        bodyBytesMax = config.limits().bodyBytes();
+        console = config.console().map(ConsoleDoor::new);
     }
 
     /** Whether the request would be refused for the load, as far as its head tells. */
@@ -107,6 +110,12 @@ final class ApiFrontDoor {
         } else if (method.equals(HttpMethod.OPTIONS) && exchange.crossOrigin()) {
             exchange.respond(HttpResponses.preflight(exchange, request));
             return;
+        } else if (reads && console.isPresent()) {
+            Optional<String> file = ConsoleSite.nameIn(target.pathAndQuery());
+            if (file.isPresent()) {
+                console.get().serve(exchange, request.headers(), file.get());
+                return;
+            }
         }
         exchange.respond(HttpResponses.unknown(exchange));
     }
@@ -149,6 +158,12 @@ final class ApiFrontDoor {
             throw unlessMalformed(body, new ApiException(new ApiError.UnknownOperation("")));
         }
         exchange.isOf(operation.get());
+        if (exchange.crossOrigin() && operation.get().isForOperators()) {
+            exchange.closeToOtherOrigins();
+            if (ConsoleDoor.isFromOtherOrigin(request, target)) {
+                throw new ApiException(ConsoleDoor.OTHER_ORIGIN);
+            }
+        }
         if (handler.refuses(
                 exchange.sender().account(), operation.get(), exchange.loop().index())) {
             throw new ApiException(Overload.ROUTER.error());

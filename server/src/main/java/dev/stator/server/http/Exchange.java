@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +25,11 @@ final class Exchange {
     private final long deadlineNanos;
     private final boolean http10;
     private final boolean isHead;
-    private final boolean crossOrigin;
     private final @Nullable String acceptEncoding;
     private final byte[] contentType;
     private final BufferBudget.Part memory;
     private final Reservation reservation;
+    private boolean crossOrigin;
     private boolean keepAlive;
     private boolean readiness;
     private final AtomicBoolean answered = new AtomicBoolean();
@@ -118,6 +119,11 @@ final class Exchange {
         return crossOrigin;
     }
 
+    /** Keeps browsers from showing the response to a page of another origin. */
+    void closeToOtherOrigins() {
+        crossOrigin = false;
+    }
+
     @Nullable String acceptEncoding() {
         return acceptEncoding;
     }
@@ -156,6 +162,11 @@ final class Exchange {
         } else {
             ready.discard();
         }
+    }
+
+    /** Has the event loop make a response and send it. Any thread may call. */
+    void respondInLoop(Supplier<Response> made) {
+        connection.toLoop(() -> respond(made.get()));
     }
 
     /** The client has gone: frees the response, and lets no other come. */

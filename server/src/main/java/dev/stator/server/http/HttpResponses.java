@@ -167,7 +167,7 @@ final class HttpResponses {
                 : response;
     }
 
-    private static ByteBuf text(byte[] text) {
+    static ByteBuf text(byte[] text) {
         return roomFor(text.length, ByteBufAllocator.DEFAULT).writeBytes(text);
     }
 

@@ -92,8 +92,7 @@ public final class HttpServer implements AutoCloseable {
                         config,
                         tls,
                         verifier,
-                        new ApiFrontDoor(
-                                json, verifier, responses, handler, config.limits().bodyBytes()),
+                        new ApiFrontDoor(json, verifier, responses, handler, config),
                         responses,
                         new BufferBudget(config.limits().bufferedBytes()),
                         new OpenConnections(config.limits().connections()));

@@ -1,6 +1,8 @@
 package dev.stator.server.http;
 
+import dev.stator.server.console.ConsoleSite;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * How the server listens, and what it bounds.
@@ -9,9 +11,26 @@ import java.time.Duration;
  * @param port 0 lets the system choose one
  * @param eventLoops threads
  * @param region named in the answer to health checks
+ * @param console empty to serve none
  */
 public record HttpServerConfig(
-        String host, int port, int eventLoops, String region, Limits limits, Timeouts timeouts) {
+        String host,
+        int port,
+        int eventLoops,
+        String region,
+        Limits limits,
+        Timeouts timeouts,
+        Optional<ConsoleSite> console) {
+    public HttpServerConfig(
+            String host,
+            int port,
+            int eventLoops,
+            String region,
+            Limits limits,
+            Timeouts timeouts) {
+        this(host, port, eventLoops, region, limits, timeouts, Optional.empty());
+    }
+
     public HttpServerConfig {
         require(port >= 0 && port <= 65_535, "port", port);
         require(eventLoops > 0, "eventLoops", eventLoops);
@@ -41,7 +60,11 @@ public record HttpServerConfig(
 
     /** The same for another region. */
     public HttpServerConfig forRegion(String other) {
-        return new HttpServerConfig(host, port, eventLoops, other, limits, timeouts);
+        return new HttpServerConfig(host, port, eventLoops, other, limits, timeouts, console);
+    }
+
+    public HttpServerConfig withConsole(Optional<ConsoleSite> site) {
+        return new HttpServerConfig(host, port, eventLoops, region, limits, timeouts, site);
     }
 
     /**

@@ -10,10 +10,12 @@ import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
+import dev.stator.core.wire.NodeRole;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ProcessArchive;
 import dev.stator.server.buckets.Buckets;
+import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.directory.DataDirectory;
 import dev.stator.server.directory.NodeFiles;
@@ -228,9 +230,10 @@ final class NodeProcess implements RunningServer {
     private ClientListener listenForClients(Routers own, NodeRuntime runtime, NodeThreads threads)
             throws StartException {
         RoleHandler handler = new RoleHandler(config.self(), own, runtime);
+        boolean isRouter = config.self().roles().has(NodeRole.ROUTER);
+        ClientAccess access = isRouter ? config.access() : config.access().withoutConsole();
         ClientListener server =
-                ClientListener.start(
-                        config.self().http(), config.access(), memory, handler, threads.http());
+                ClientListener.start(config.self().http(), access, memory, handler, threads.http());
         parts.push(server);
         return server;
     }

@@ -1,0 +1,110 @@
+// Signed calls to the server that served the console.
+import { signed } from './signature.js';
+
+/** @import {AccessKey} from './signature.js' */
+
+const ANSWER_MILLIS_MAX = 35_000;
+const STORED_KEY = 'stator.key';
+/** @type {AccessKey} */
+const ANY_KEY = { id: 'console', secret: 'any', token: '' };
+
+/** An error that the server has answered with, or the lack of an answer. */
+export class ApiError extends Error {
+  /** @param {string} type @param {string} message */
+  constructor(type, message) {
+    super(message || type);
+    this.type = type;
+  }
+}
+
+/** @param {unknown} error @param {string} type */
+export const isError = (error, type) => error instanceof ApiError && error.type === type;
+
+let settings = { Region: '', RequiresKey: true };
+/** The server refuses a signature whose time is far from its own, whatever this device's clock says. */
+let clockOffsetMillis = 0;
+/** @type {AccessKey | undefined} */
+let key;
+
+/** Reads the server's settings and the key of this tab. */
+export async function connect() {
+  const response = await send('/console/settings.json', { cache: 'no-store' });
+  settings = await response.json();
+  clockOffsetMillis = Date.parse(response.headers.get('date') ?? '') - Date.now() || 0;
+  key = JSON.parse(sessionStorage.getItem(STORED_KEY) ?? 'null') ?? (settings.RequiresKey ? undefined : ANY_KEY);
+}
+
+export const requiresKey = () => settings.RequiresKey;
+export const keyId = () => key?.id;
+export const serverMillis = () => Date.now() + clockOffsetMillis;
+
+/**
+ * Tries a key, and keeps it until the tab is closed.
+ * @param {AccessKey} candidate
+ */
+export async function signIn(candidate) {
+  if (!/^[!-~]+$/.test(candidate.id + candidate.token)) {
+    throw new Error('An access key ID and a session token have only ASCII characters, and no spaces.');
+  }
+  // The router answers this by itself, so that an operator can sign in during an outage.
+  await post('/', jsonHeaders('DynamoDB_20120810.DescribeEndpoints'), new TextEncoder().encode('{}'), candidate);
+  sessionStorage.setItem(STORED_KEY, JSON.stringify(candidate));
+}
+
+export const signOut = () => sessionStorage.removeItem(STORED_KEY);
+
+/** @param {string} path @param {RequestInit} options */
+async function send(path, options) {
+  try {
+    return await fetch(path, { credentials: 'omit', signal: AbortSignal.timeout(ANSWER_MILLIS_MAX), ...options });
+  } catch {
+    throw new ApiError('NoAnswer', `The server at ${location.host} does not answer.`);
+  }
+}
+
+/**
+ * Sends a signed POST, and throws the error that it is answered with.
+ * @param {string} path
+ * @param {Record<string, string>} headers
+ * @param {Uint8Array<ArrayBuffer>} body
+ */
+export async function post(path, headers, body, signer = key ?? ANY_KEY) {
+  const request = { url: new URL(path, location.origin), headers, body };
+  const all = signed(request, signer, settings.Region, new Date(serverMillis()));
+  const response = await send(path, { method: 'POST', headers: all, body });
+  if (!response.ok) {
+    const error = await response.json().catch(() => ({ message: `${response.status} ${response.statusText}` }));
+    throw new ApiError(error.__type?.split('#').pop() ?? 'HttpError', error.message ?? error.Message ?? '');
+  }
+  return response;
+}
+
+/** @param {string} target */
+const jsonHeaders = (target) => ({ 'content-type': 'application/x-amz-json-1.0', 'x-amz-target': target });
+
+/** @param {string} target @param {object} request */
+async function callTarget(target, request) {
+  return (await post('/', jsonHeaders(target), new TextEncoder().encode(JSON.stringify(request)))).json();
+}
+
+/** @type {<K extends keyof DataAnswers>(operation: K, request?: object) => Promise<DataAnswers[K]>} */
+export const call = (operation, request = {}) => callTarget(`DynamoDB_20120810.${operation}`, request);
+
+/** @type {<K extends keyof StreamAnswers>(operation: K, request: object) => Promise<StreamAnswers[K]>} */
+export const callStreams = (operation, request) => callTarget(`DynamoDBStreams_20120810.${operation}`, request);
+
+/** @type {<K extends keyof OperatorAnswers>(operation: K, request?: object) => Promise<OperatorAnswers[K]>} */
+export const callAsOperator = (operation, request = {}) => callTarget(`StatorAdmin_20261221.${operation}`, request);
+
+/** Whether the key may see the cluster. The server decides that anew for every call. */
+export async function isOperator() {
+  if (!settings.RequiresKey) {
+    return true;
+  }
+  try {
+    await callAsOperator('ListNodes', { WithoutControlPlane: true });
+    return true;
+  } catch (error) {
+    return !isError(error, 'AccessDeniedException');
+  }
+}

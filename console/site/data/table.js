@@ -1,0 +1,59 @@
+// One table, with its tabs.
+import { h } from 'preact';
+import { useState } from 'preact/hooks';
+import { call } from '../api/client.js';
+import { keyNames, keyType } from '../items/values.js';
+import { bytes, count, counted, visible } from '../ui/format.js';
+import { useLoad } from '../ui/hooks.js';
+import { html } from '../ui/html.js';
+import { empty, heading, shown, status } from '../ui/parts.js';
+
+/** @typedef {{table: Table, onChange: () => void}} TabProps */
+
+/** @type {{name: string, title: string, load: () => Promise<{default: import('preact').FunctionComponent<TabProps>}>}[]} */
+const TABS = [
+  { name: 'items', title: 'Items', load: () => import('./items.js') },
+  { name: 'details', title: 'Details', load: () => import('./details.js') },
+];
+
+/** @param {Table} table @param {KeySchema} schema */
+export const keySummary = (table, schema) =>
+  keyNames(schema).map(
+    (name) => html`<span class="chip"><bdi>${visible(name, 40)}</bdi> <small>${keyType(table, name)}</small></span>`,
+  );
+
+/** @param {Table} table */
+export const billing = ({ BillingModeSummary, ProvisionedThroughput: units }) =>
+  BillingModeSummary?.BillingMode === 'PAY_PER_REQUEST'
+    ? 'On demand'
+    : `${count(units.ReadCapacityUnits)} read, ${count(units.WriteCapacityUnits)} write units`;
+
+/** @param {{name: string, tab?: string}} props */
+export function TablePage({ name, tab = TABS[0].name }) {
+  const [isSettled, setSettled] = useState(false);
+  const describe = async () => {
+    const { Table } = await call('DescribeTable', { TableName: name });
+    setSettled(Table.TableStatus === 'ACTIVE');
+    return Table;
+  };
+  const table = useLoad(describe, [name], isSettled ? 10_000 : 1_000);
+  const current = TABS.find((each) => each.name === tab) ?? TABS[0];
+  const module = useLoad(current.load, [current.name]);
+  const { value } = table;
+  return html`
+    ${heading(
+      html`<a href="#/tables">Tables</a> <span class="muted">/</span> ${name}`,
+      value &&
+        html`${status(value.TableStatus)} ${keySummary(value, value.KeySchema)} about ${counted(value.ItemCount, 'item')}, ${bytes(value.TableSizeBytes)}`,
+      value && html`<a class="button" href="#/partiql/${name}">PartiQL</a>`,
+    )}
+    <nav class="tabs" aria-label="Table">
+      ${TABS.map((each) => html`<a href="#/tables/${name}/${each.name}" aria-current=${each === current ? 'page' : undefined}>${each.title}</a>`)}
+    </nav>
+    ${shown(table, (described) =>
+      described.TableStatus === 'CREATING' && current.name !== 'details'
+        ? empty('The table is being created. This page opens when it is ready.')
+        : shown(module, (loaded) => h(loaded.default, { table: described, onChange: table.reload })),
+    )}
+  `;
+}

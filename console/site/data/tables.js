@@ -1,0 +1,82 @@
+// The list of tables.
+import { h } from 'preact';
+import { useState } from 'preact/hooks';
+import { call, isError } from '../api/client.js';
+import { bytes, count, counted } from '../ui/format.js';
+import { listing } from '../ui/grid.js';
+import { useLoad } from '../ui/hooks.js';
+import { html } from '../ui/html.js';
+import { button, heading, shown, status } from '../ui/parts.js';
+import { CreateTable } from './create-table.js';
+import { billing, keySummary, TablePage } from './table.js';
+
+/** @param {AbortSignal} signal @param {(names: string[]) => void} partial */
+async function listTables(signal, partial) {
+  /** @type {string[]} */
+  let names = [];
+  /** @type {string | undefined} */
+  let after;
+  do {
+    const page = await call('ListTables', { ExclusiveStartTableName: after });
+    names = [...names, ...page.TableNames];
+    after = page.LastEvaluatedTableName;
+    partial(names);
+  } while (after && !signal.aborted);
+  return names;
+}
+
+/** Describes a table when a row first shows it. */
+function useDescriptions() {
+  const [known] = useState(() => /** @type {Map<string, Table | string>} */ (new Map()));
+  const [, setAnswers] = useState(0);
+  return (/** @type {string} */ name) => {
+    if (!known.has(name)) {
+      known.set(name, '…');
+      call('DescribeTable', { TableName: name })
+        .then(
+          ({ Table }) => known.set(name, Table),
+          (error) => known.set(name, isError(error, 'ResourceNotFoundException') ? 'Deleted' : error.message),
+        )
+        .finally(() => setAnswers((answers) => answers + 1));
+    }
+    return known.get(name);
+  };
+}
+
+function TableList() {
+  const names = useLoad(listTables, []);
+  const describe = useDescriptions();
+  const [creates, setCreates] = useState(false);
+  /** @type {(show: (table: Table) => View, tellsWhyNot?: boolean) => (name: string) => View} */
+  const described = (show, tellsWhyNot) => (name) => {
+    const table = describe(name);
+    return typeof table === 'object' ? show(table) : tellsWhyNot && html`<span class="muted">${table}</span>`;
+  };
+  /** @type {import('../ui/grid.js').Column<string>[]} */
+  const columns = [
+    { title: 'Name', cell: (name) => html`<a class="value" href="#/tables/${name}">${name}</a>` },
+    { title: 'Status', cell: described((table) => status(table.TableStatus), true) },
+    { title: 'Key', cell: described((table) => keySummary(table, table.KeySchema)) },
+    { title: 'Capacity', cell: described(billing) },
+    { title: 'Items', kind: 'number', cell: described((table) => count(table.ItemCount)) },
+    { title: 'Size', kind: 'number', cell: described((table) => bytes(table.TableSizeBytes)) },
+  ];
+  const total = names.value ? `${counted(names.value.length, 'table')}${names.busy ? ' so far' : ''}` : '…';
+  const filter = { label: 'Find a table', text: (/** @type {string} */ name) => name };
+  return html`
+    ${heading(
+      'Tables',
+      total,
+      button('Create table', () => setCreates(true), { kind: 'primary' }),
+    )}
+    <section class="card">
+      ${shown(names, (rows) => listing({ columns, rows, filter, whenEmpty: 'This account has no tables yet.' }))}
+    </section>
+    ${creates && h(CreateTable, { onClose: () => setCreates(false) })}
+  `;
+}
+
+/** @param {import('../pages.js').PageProps} props */
+export default function Tables({ path: [name, tab] }) {
+  return name ? h(TablePage, { name, tab }) : h(TableList, {});
+}

@@ -1,0 +1,35 @@
+import { count, visible } from '../ui/format.js';
+import { grid } from '../ui/grid.js';
+import { html } from '../ui/html.js';
+import { notice } from '../ui/parts.js';
+import { attribute, preview, typeOf } from './values.js';
+
+const COLUMNS_MAX = 40;
+
+/** @param {Value | undefined} value */
+export const valueCell = (value) =>
+  value && html`<bdi class="value type-${typeOf(value)}" title=${typeOf(value)}>${preview(value)}</bdi>`;
+
+/**
+ * Shows a column for each attribute: the keys first, then the others by name.
+ * @param {Item[]} items
+ * @param {string[]} keys
+ * @param {(item: Item) => void} open
+ * @param {string} whenEmpty
+ */
+export function itemGrid(items, keys, open, whenEmpty) {
+  const others = [...new Set(items.flatMap(Object.keys))].filter((name) => !keys.includes(name)).sort();
+  const names = [...keys, ...others];
+  /** @type {import('../ui/grid.js').Column<Item>[]} */
+  const columns = names.slice(0, COLUMNS_MAX).map((name) => ({
+    title: html`<bdi class="value ${keys.includes(name) ? 'key' : ''}">${visible(name, 60)}</bdi>`,
+    cell: (item) => valueCell(attribute(item, name)),
+  }));
+  const opener = {
+    title: html`<span class="hidden">Open</span>`,
+    cell: (/** @type {Item} */ item) =>
+      html`<button type="button" class="link" onClick=${() => open(item)}>Open</button>`,
+  };
+  return html`<div class="items">${grid([opener, ...columns], items, whenEmpty)}</div>
+    ${names.length > COLUMNS_MAX && notice(`${COLUMNS_MAX} of ${count(names.length)} attributes have a column. Open an item to see all of it.`)}`;
+}

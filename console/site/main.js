@@ -1,0 +1,79 @@
+// The frame around the pages.
+import { h, render } from 'preact';
+import { useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { connect, isOperator, keyId, requiresKey, signOut } from './api/client.js';
+import { CLUSTER_PAGES, DATA_PAGES } from './pages.js';
+import { SignIn, SwitchAccount } from './sign-in.js';
+import { useLoad, useRoute } from './ui/hooks.js';
+import { html } from './ui/html.js';
+import { button, empty, failure, heading, shown } from './ui/parts.js';
+import { toggleTheme, useTheme } from './ui/theme.js';
+
+/** @import {Page} from './pages.js' */
+
+/** @param {{page: Page, path: string[]}} props */
+function Content({ page, path }) {
+  const [crash] = useErrorBoundary();
+  const module = useLoad(page.load, [page.name]);
+  return failure(crash) ?? shown(module, (loaded) => h(loaded.default, { path }));
+}
+
+/** @param {string} title @param {Page[]} pages @param {Page | undefined} current */
+const links = (title, pages, current) =>
+  pages.length > 0 &&
+  html`<h2>${title}</h2>
+    ${pages.map((page) => html`<a href="#/${page.name}" aria-current=${page === current ? 'page' : undefined}>${page.title}</a>`)}`;
+
+function Account() {
+  const [switches, setSwitches] = useState(false);
+  const theme = useTheme();
+  const id = keyId() ?? '';
+  return html`<footer>
+    <p class="muted">${requiresKey() ? `Key ${id}` : `Account ${/^\d{12}$/.test(id) ? id : '123456789012'}`}</p>
+    <div class="row">
+      ${requiresKey() ? button('Sign out', () => (signOut(), location.reload())) : button('Switch', () => setSwitches(true))}
+      ${button(theme === 'dark' ? 'Light' : 'Dark', toggleTheme)}
+    </div>
+    ${switches && h(SwitchAccount, { onClose: () => setSwitches(false) })}
+  </footer>`;
+}
+
+/** @param {{operates: boolean}} props */
+function Frame({ operates }) {
+  const clusterPages = operates ? CLUSTER_PAGES : [];
+  const pages = [...clusterPages, ...DATA_PAGES];
+  const [name = pages[0].name, ...path] = useRoute();
+  const page = pages.find((each) => each.name === name);
+  const [showsMenu, setShowsMenu] = useState(false);
+  const main = useRef(/** @type {HTMLElement | null} */ (null));
+  const place = `${name}/${path[0] ?? ''}`;
+  useLayoutEffect(() => {
+    document.title = `${path[0] ?? page?.title ?? 'No such page'} · Stator`;
+    setShowsMenu(false);
+    scrollTo(0, 0);
+    main.current?.focus({ preventScroll: true });
+  }, [place]);
+  const missing = CLUSTER_PAGES.some((each) => each.name === name)
+    ? [heading('For operators'), empty("The cluster's pages need an access key with 'operator: true'.")]
+    : [heading('No such page'), empty('Choose a page from the menu.')];
+  return html`<div class="frame">
+    <aside class=${showsMenu ? 'open' : ''}>
+      <header>
+        <a class="brand" href="#/"><img src="/console/icon.svg" alt="" />Stator</a>
+        <button type="button" class="menu" aria-expanded=${showsMenu} onClick=${() => setShowsMenu(!showsMenu)}>Menu</button>
+      </header>
+      <nav aria-label="Pages" onClick=${() => setShowsMenu(false)}>
+        ${links('Data', DATA_PAGES, page)} ${links('Cluster', clusterPages, page)}
+      </nav>
+      <${Account} />
+    </aside>
+    <main ref=${main} tabindex="-1">${page ? h(Content, { key: place, page, path }) : missing}</main>
+  </div>`;
+}
+
+try {
+  await connect();
+  render(keyId() === undefined ? h(SignIn, {}) : h(Frame, { operates: await isOperator() }), document.body);
+} catch (error) {
+  render(html`<main>${failure(error)}</main>`, document.body);
+}

@@ -1,0 +1,104 @@
+// Tables of rows.
+import { h } from 'preact';
+import { useState } from 'preact/hooks';
+import { count } from './format.js';
+import { html } from './html.js';
+import { button, empty, input } from './parts.js';
+
+/**
+ * @template T
+ * @typedef {object} Column
+ * @property {View} title
+ * @property {(row: T) => View} cell
+ * @property {'number' | 'text' | 'actions'} [kind] numbers and actions are aligned right; text is wrapped
+ * @property {(row: T) => number} [rank] makes a listing sortable by this column, the highest first
+ */
+
+const PAGE_ROWS = 25;
+
+/**
+ * @template T
+ * @param {Column<T>[]} columns
+ * @param {T[]} rows
+ * @param {string} whenEmpty
+ */
+export const grid = (columns, rows, whenEmpty) =>
+  rows.length === 0
+    ? empty(whenEmpty)
+    : html`<div class="scroll" tabindex="0">
+        <table>
+          <thead><tr>${columns.map(({ title, kind }) => html`<th scope="col" class=${kind}>${title}</th>`)}</tr></thead>
+          <tbody>
+            ${rows.map((row) => html`<tr>${columns.map(({ cell, kind }) => html`<td class=${kind}>${cell(row)}</td>`)}</tr>`)}
+          </tbody>
+        </table>
+      </div>`;
+
+/** @param {View} summary @param {(() => void) | false} previous @param {(() => void) | false} next */
+export const pager = (summary, previous, next) =>
+  html`<footer class="pager">
+    <span class="muted" role="status">${summary}</span>
+    ${
+      (previous || next) &&
+      html`<div class="row">
+        ${button('Previous', previous || (() => {}), { disabled: !previous })}
+        ${button('Next', next || (() => {}), { disabled: !next })}
+      </div>`
+    }
+  </footer>`;
+
+/**
+ * @template T
+ * @typedef {object} ListingProps
+ * @property {Column<T>[]} columns
+ * @property {T[]} rows
+ * @property {string} whenEmpty
+ * @property {{label: string, text: (row: T) => string}} [filter]
+ */
+
+/**
+ * @template T
+ * @param {ListingProps<T>} props
+ */
+function Listing({ columns, rows, whenEmpty, filter }) {
+  const [sought, setSought] = useState('');
+  const [wantedPage, setPage] = useState(0);
+  const [sortedBy, setSortedBy] = useState(-1);
+  const needle = sought.trim().toLowerCase();
+  const matching = filter && needle ? rows.filter((row) => filter.text(row).toLowerCase().includes(needle)) : rows;
+  const rank = columns[sortedBy]?.rank;
+  const sorted = rank ? matching.toSorted((a, b) => rank(b) - rank(a)) : matching;
+  const page = Math.min(wantedPage, Math.max(0, Math.ceil(sorted.length / PAGE_ROWS) - 1));
+  const from = page * PAGE_ROWS;
+  const to = Math.min(sorted.length, from + PAGE_ROWS);
+  const headed = columns.map((column, i) => {
+    const sort = () => (setSortedBy(i === sortedBy ? -1 : i), setPage(0));
+    const title = html`<button type="button" class="sort" aria-pressed=${i === sortedBy} onClick=${sort}>${column.title}</button>`;
+    return column.rank ? { ...column, title } : column;
+  });
+  const seek = (/** @type {string} */ text) => (setSought(text), setPage(0));
+  return html`
+    ${
+      filter &&
+      rows.length > 0 &&
+      html`<div class="toolbar">${input(sought, seek, { type: 'search', placeholder: filter.label, 'aria-label': filter.label })}</div>`
+    }
+    ${grid(headed, sorted.slice(from, to), rows.length > 0 ? 'Nothing matches.' : whenEmpty)}
+    ${
+      rows.length > PAGE_ROWS &&
+      sorted.length > 0 &&
+      pager(
+        `${count(from + 1)}–${count(to)} of ${count(sorted.length)}`,
+        page > 0 && (() => setPage(page - 1)),
+        to < sorted.length && (() => setPage(page + 1)),
+      )
+    }
+  `;
+}
+
+/**
+ * Shows any number of rows, a page at a time.
+ * @template T
+ * @param {ListingProps<T>} props
+ */
+export const listing = (props) => h(/** @type {typeof Listing<T>} */ (Listing), props);

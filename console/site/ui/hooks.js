@@ -1,0 +1,81 @@
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+
+/**
+ * @template T
+ * @typedef {{value?: T, error?: unknown, busy: boolean, reload: () => void}} Loaded
+ */
+
+/**
+ * Loads a value whenever an input changes. While it is loaded again for the same inputs, the last value stays.
+ * @template T
+ * @param {(signal: AbortSignal, partial: (value: T) => void) => Promise<T>} load
+ * @param {unknown[]} inputs
+ * @param {number} [everyMillis] the pause before it is loaded again, while the tab is visible
+ * @returns {Loaded<T>}
+ */
+export function useLoad(load, inputs, everyMillis) {
+  const subject = JSON.stringify(inputs);
+  const [state, setState] = useState(
+    /** @type {{subject?: string, value?: T, error?: unknown, round?: number}} */ ({}),
+  );
+  const [round, setRound] = useState(0);
+  const reload = () => setRound((last) => last + 1);
+  useLayoutEffect(() => {
+    const abort = new AbortController();
+    /** @param {{value?: T, error?: unknown, round?: number}} news */
+    const update = (news) => {
+      if (!abort.signal.aborted) {
+        setState((last) => ({ value: last.subject === subject ? last.value : undefined, subject, ...news }));
+      }
+    };
+    load(abort.signal, (value) => update({ value })).then(
+      (value) => update({ value, round }),
+      (error) => update({ error, round }),
+    );
+    return () => abort.abort();
+  }, [subject, round]);
+  const busy = state.subject !== subject || state.round !== round;
+  useEffect(() => {
+    const timer = everyMillis && !busy ? setInterval(() => document.hidden || reload(), everyMillis) : undefined;
+    return () => clearInterval(timer);
+  }, [busy, everyMillis, state]);
+  return state.subject === subject ? { value: state.value, error: state.error, busy, reload } : { busy, reload };
+}
+
+/** Runs what the user has asked for, one thing at a time, and keeps its error. */
+export function useAction() {
+  const [state, setState] = useState(/** @type {{busy: boolean, error?: unknown}} */ ({ busy: false }));
+  const running = useRef(false);
+  /** @param {() => unknown} action */
+  const run = async (action) => {
+    if (running.current) {
+      return;
+    }
+    running.current = true;
+    setState({ busy: true });
+    try {
+      await action();
+      setState({ busy: false });
+    } catch (error) {
+      setState({ busy: false, error });
+    } finally {
+      running.current = false;
+    }
+  };
+  return { ...state, run };
+}
+
+/** Returns the parts of the address after `#/`. */
+export function useRoute() {
+  const [hash, setHash] = useState(location.hash);
+  useLayoutEffect(() => {
+    const follow = () => setHash(location.hash);
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
+  // Names of tables have no characters that an address would have to encode.
+  return hash.split('/').slice(1).filter(Boolean);
+}
+
+/** @param {number} millis */
+export const pause = (millis) => new Promise((resolve) => setTimeout(resolve, millis));

@@ -1,0 +1,128 @@
+// The JSON of the DynamoDB API, as far as the console reads it.
+
+type View = import('preact').ComponentChildren;
+
+/** Has exactly one member. Numbers and binary values stay the strings that they are on the wire. */
+interface Value {
+  S?: string;
+  N?: string;
+  B?: string;
+  BOOL?: boolean;
+  NULL?: true;
+  SS?: string[];
+  NS?: string[];
+  BS?: string[];
+  L?: Value[];
+  M?: Item;
+}
+
+type Item = Record<string, Value>;
+type ScalarType = 'S' | 'N' | 'B';
+type KeySchema = { AttributeName: string; KeyType: 'HASH' | 'RANGE' }[];
+
+interface Throughput {
+  ReadCapacityUnits: number;
+  WriteCapacityUnits: number;
+}
+
+interface Index {
+  IndexName: string;
+  KeySchema: KeySchema;
+  Projection: { ProjectionType: string; NonKeyAttributes?: string[] };
+  IndexStatus?: string;
+  ItemCount?: number;
+  IndexSizeBytes?: number;
+}
+
+interface Table {
+  TableName: string;
+  TableArn: string;
+  TableStatus: string;
+  KeySchema: KeySchema;
+  AttributeDefinitions: { AttributeName: string; AttributeType: ScalarType }[];
+  CreationDateTime: number;
+  ItemCount: number;
+  TableSizeBytes: number;
+  BillingModeSummary?: { BillingMode: string };
+  ProvisionedThroughput: Throughput;
+  GlobalSecondaryIndexes?: Index[];
+  LocalSecondaryIndexes?: Index[];
+  StreamSpecification?: { StreamEnabled: boolean; StreamViewType: string };
+  LatestStreamArn?: string;
+  DeletionProtectionEnabled?: boolean;
+}
+
+interface ItemPage {
+  Items?: Item[];
+  ScannedCount?: number;
+  LastEvaluatedKey?: Item;
+  NextToken?: string;
+  ConsumedCapacity?: { CapacityUnits: number };
+}
+
+interface StreamShard {
+  ShardId: string;
+  ParentShardId?: string;
+  SequenceNumberRange: { EndingSequenceNumber?: string };
+}
+
+interface StreamRecord {
+  eventID: string;
+  eventName: 'INSERT' | 'MODIFY' | 'REMOVE';
+  dynamodb: { ApproximateCreationDateTime: number; Keys: Item; NewImage?: Item; OldImage?: Item };
+}
+
+interface BackupSummary {
+  TableName: string;
+  BackupArn: string;
+  BackupName: string;
+  BackupStatus: string;
+  BackupType: string;
+  BackupCreationDateTime: number;
+  BackupSizeBytes?: number;
+}
+
+interface Recovery {
+  PointInTimeRecoveryStatus: 'ENABLED' | 'DISABLED';
+  RecoveryPeriodInDays?: number;
+  EarliestRestorableDateTime?: number;
+  LatestRestorableDateTime?: number;
+}
+
+/** The answer of each operation. */
+interface DataAnswers {
+  ListTables: { TableNames: string[]; LastEvaluatedTableName?: string };
+  DescribeTable: { Table: Table };
+  CreateTable: object;
+  UpdateTable: object;
+  DeleteTable: object;
+  DescribeTimeToLive: { TimeToLiveDescription: { TimeToLiveStatus: string; AttributeName?: string } };
+  ListTagsOfResource: { Tags?: { Key: string; Value: string }[] };
+  Scan: ItemPage;
+  Query: ItemPage;
+  ExecuteStatement: ItemPage;
+  GetItem: { Item?: Item };
+  PutItem: object;
+  UpdateItem: object;
+  DeleteItem: object;
+  BatchWriteItem: { UnprocessedItems?: Record<string, object[]> };
+  DescribeContinuousBackups: { ContinuousBackupsDescription: { PointInTimeRecoveryDescription: Recovery } };
+  UpdateContinuousBackups: object;
+  RestoreTableToPointInTime: object;
+  ListBackups: { BackupSummaries: BackupSummary[]; LastEvaluatedBackupArn?: string };
+  CreateBackup: object;
+  DeleteBackup: object;
+  RestoreTableFromBackup: object;
+}
+
+interface StreamAnswers {
+  DescribeStream: { StreamDescription: { Shards: StreamShard[]; LastEvaluatedShardId?: string } };
+  GetShardIterator: { ShardIterator: string };
+  GetRecords: { Records: StreamRecord[]; NextShardIterator?: string };
+}
+
+/** The libraries that are classic scripts. */
+interface Window {
+  ace: typeof import('ace-builds');
+  uPlot: typeof import('uplot');
+}
