@@ -231,6 +231,8 @@ class AccountsTest {
                     ListScrubs     | {}                            | "Overdue":false
                     DescribeArchive | {}                           | "Findings":[
                     ConfigureThrottling | {}                       | "Mode":"off"
+                    DescribeAvailability | {}                      | "Points":[
+                    ListAlarms     | {}                            | "Alarms":[
                     ListEvents     | {}                            | "Events":[
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'

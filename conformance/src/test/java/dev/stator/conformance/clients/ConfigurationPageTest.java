@@ -145,6 +145,7 @@ class ConfigurationPageTest {
                     Map.entry("metrics", "127.0.0.1:0"),
                     Map.entry("scrubPeriod", "12h"),
                     Map.entry("scrubRate", "8"),
+                    Map.entry("alarmWebhooks", "[http://127.0.0.1:9093]"),
                     Map.entry("throttling", "report"));
 
     @Test

@@ -90,6 +90,10 @@ class ClusterHealthTest {
                         admin("events")
                                 .text()
                                 .contains("node 'alpha' has a quorum of the control plane again"));
+        await().atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(admin("availability").text())
+                                .containsPattern("no answer from node beta at .*: it was killed"));
     }
 
     /** Each of these waits for the control plane, so they run side by side. */
@@ -115,5 +119,14 @@ class ClusterHealthTest {
                         assertThat(cluster.output("alpha"))
                                 .containsPattern(
                                         "no quorum: node 'alpha' .* Not heard: beta, gamma"));
+        Printed alarms = admin("alarms");
+        assertThat(alarms.text())
+                .contains("critical: NoQuorum (the control plane) on node alpha")
+                .contains("node gamma does not answer: its alarms are missing");
+        assertThat(alarms.exitCode()).isOne();
+        assertThat(admin("availability").text())
+                .contains("node beta does not answer: its counts are missing")
+                .containsPattern(
+                        "no answer from node gamma at .* so far: the others do not hear it");
     }
 }

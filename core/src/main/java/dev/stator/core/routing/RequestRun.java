@@ -136,6 +136,7 @@ final class RequestRun implements OperationContext {
 
     @Override
     public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
+        arrival.requester().uses(tableName);
         Answer<Optional<TableDescriptor>> answer =
                 new Answer<>(found -> {
                     restsOnDoubt |= found.isPresent() && !core.directory().isSureOf(found.get());
@@ -309,7 +310,7 @@ final class RequestRun implements OperationContext {
     @Override
     public void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then) {
         Answer<List<NodeAnswer>> answer = new Answer<>(then);
-        NodePoll poll = new NodePoll(core, router.place().nodes(), answer);
+        NodePoll poll = new NodePoll(core, router.place().askedFor(request), answer);
         if (ask(poll, answer)) {
             poll.start(request);
         }

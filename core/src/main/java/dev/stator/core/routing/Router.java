@@ -57,6 +57,9 @@ public final class Router {
 
         void fail(ApiError error);
 
+        /** The request looks up a table of its account. That may happen more than once. */
+        default void uses(String tableName) {}
+
         /**
          * Takes memory for what was read for the answer, until the request ends.
          *

@@ -2,6 +2,7 @@ package dev.stator.core.routing;
 
 import dev.stator.core.admission.Throttling;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.NodeRole;
@@ -93,5 +94,11 @@ public record RouterPlace(
             }
         }
         throw new IllegalArgumentException("not of the cluster: " + address);
+    }
+
+    /** Returns the nodes that get a question. The nodes of one process share a watch. */
+    List<ClusterNode> askedFor(AdminRequest.ToEachNode request) {
+        boolean isShared = inOneProcess && request instanceof AdminRequest.ToEachWatch;
+        return isShared ? nodes.subList(0, 1) : nodes;
     }
 }

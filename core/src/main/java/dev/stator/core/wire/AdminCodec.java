@@ -285,6 +285,7 @@ final class AdminCodec {
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
             case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
             case AdminResponse.Archive(var archive) -> writeArchive(writer, archive);
+            case AdminResponse.OfWatch told -> WatchCodec.write(writer, told);
             case AdminResponse.OfNodes nodes -> NodeAdminCodec.write(writer, nodes);
             case AdminResponse.Failed(var error) -> {
                 writer.writeByte(FAILED);
@@ -357,6 +358,7 @@ final class AdminCodec {
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));
             case NOT_LEADER ->
                     new AdminResponse.NotLeader(Fields.readOptional(reader, Fields::readNode));
+            case WatchCodec.HISTORY, WatchCodec.ALARMS -> WatchCodec.readResponse(kind, reader);
             default -> NodeAdminCodec.readResponse(kind, reader);
         };
     }

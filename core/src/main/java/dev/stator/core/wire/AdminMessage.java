@@ -1,7 +1,10 @@
 package dev.stator.core.wire;
 
+import dev.stator.core.alarms.Alarm;
+import dev.stator.core.availability.HistoryQuery;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;
+import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
 import dev.stator.model.table.ProvisionedThroughput;
@@ -102,6 +105,13 @@ public sealed interface AdminMessage extends Message {
 
         /** A question that each node answers for itself, whether or not its auto-admin leads. */
         sealed interface ToEachNode extends AboutNodes, ReadOnly {}
+
+        /** A question that the watch of each process answers. No role of a node gets it. */
+        sealed interface ToEachWatch extends ToEachNode {}
+
+        record DescribeHistory(HistoryQuery query) implements ToEachWatch {}
+
+        record ListAlarms() implements ToEachWatch {}
 
         /** Asks a node for the numbers of its replicas. */
         record CountReplicas() implements ToEachNode {}
@@ -384,6 +394,19 @@ public sealed interface AdminMessage extends Message {
 
     /** What auto-admin answers. */
     sealed interface AdminResponse {
+        /** Answers {@link AdminRequest.ToEachWatch}. */
+        sealed interface OfWatch extends AdminResponse {}
+
+        /** An encoded {@link dev.stator.core.availability.NodeHistory}. */
+        record History(Bytes encoded) implements OfWatch {}
+
+        /** The alarms of a process that fire, and those that have ended lately. */
+        record Alarms(String node, List<Alarm> alarms) implements OfWatch {
+            public Alarms {
+                alarms = List.copyOf(alarms);
+            }
+        }
+
         /** The setting, and the mode that follows from it on the node of auto-admin. */
         record ThrottlingInForce(ThrottlingMode mode, ThrottlingSetting setting)
                 implements AdminResponse {}

@@ -85,6 +85,9 @@ public final class FeatureLevel {
     /** Each node tells of its replicas when it is asked, and adds to the cluster's events. */
     public static final int HEALTH = 9;
 
+    /** Each process tells others of its history and its alarms. */
+    public static final int WATCH = 9;
+
     /** Nodes answer the inquiry of a node that starts, and refuse its second process. */
     public static final int START_INQUIRY = 9;
 

@@ -258,6 +258,7 @@ final class MessageLevels {
                     AdminRequest.NoteEvent _ ->
                     HEALTH;
             case AdminRequest.DescribeArchive _ -> FeatureLevel.ARCHIVE;
+            case AdminRequest.DescribeHistory _, AdminRequest.ListAlarms _ -> FeatureLevel.WATCH;
             case AdminRequest.DescribeScrubs _ -> FeatureLevel.SCRUB;
         };
     }
@@ -300,6 +301,7 @@ final class MessageLevels {
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;
             case AdminResponse.Archive _ -> FeatureLevel.ARCHIVE;
+            case AdminResponse.History _, AdminResponse.Alarms _ -> FeatureLevel.WATCH;
             case AdminResponse.Scrubs _ -> FeatureLevel.SCRUB;
         };
     }

@@ -44,6 +44,7 @@ final class NodeAdminCodec {
                 writer.writeByte(LIST_PARTITIONS);
                 writer.writeVarint(after);
             }
+            case AdminRequest.ToEachWatch question -> WatchCodec.write(writer, question);
             case AdminRequest.ListEvents _ -> writer.writeByte(LIST_EVENTS);
             case AdminRequest.CountReplicas _ -> writer.writeByte(COUNT_REPLICAS);
             case AdminRequest.DescribeScrubs(var groups, var order) -> {
@@ -85,6 +86,7 @@ final class NodeAdminCodec {
             case LIST_GROUPS ->
                     new AdminRequest.ListGroups(reader.readVarint(), reader.readVarint32());
             case LIST_PARTITIONS -> new AdminRequest.ListPartitions(reader.readVarint());
+            case WatchCodec.HISTORY, WatchCodec.ALARMS -> WatchCodec.readRequest(kind, reader);
             case LIST_EVENTS -> new AdminRequest.ListEvents();
             case DRAIN_NODE ->
                     new AdminRequest.DrainNode(reader.readString(), reader.readBoolean());

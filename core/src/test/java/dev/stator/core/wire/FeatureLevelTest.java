@@ -36,6 +36,7 @@ class FeatureLevelTest {
                             + " DigestWanted DigestFound NoDigest HealWanted HealEnded FindEntries DescribeScrubs AdminResponse.Scrubs"
                             + " OrderSpool SpoolReported DescribeArchive AdminResponse.Archive"
                             + " Change.Load DescribeRecovery ChangeRecovery RestoreTable RestoreArchivedTable RestoreCluster ClusterPlan ListJobs CancelJob AdminResponse.Recovery AdminResponse.Jobs"
+                            + " DescribeHistory ListAlarms AdminResponse.History AdminResponse.Alarms"
                             + " StartTransfer ListTransfers AdminResponse.Transfers"
                             + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
                             + " AskTokens GrantTokens"

@@ -126,6 +126,7 @@ public final class ConfigFile {
         ThrottlingMode throttling = throttling();
         ArchiveSettings archive = archive(top.parsed("archiveSize", ArchiveSettings::mib));
         BucketSettings buckets = BucketSettings.read(top, this::path);
+        AlarmSettings alarms = AlarmSettings.read(top);
         top.refuseOtherKeys();
         if (dataDir.isPresent() && inMemory.orElse(false)) {
             throw top.refuse("inMemory", "true contradicts dataDir");
@@ -139,7 +140,8 @@ public final class ConfigFile {
                 .withScrub(scrub)
                 .withThrottling(throttling)
                 .withArchive(archive)
-                .withBuckets(buckets);
+                .withBuckets(buckets)
+                .withAlarms(alarms);
     }
 
     private static DataLocation dataLocation(
@@ -194,6 +196,7 @@ public final class ConfigFile {
         ThrottlingMode throttling = throttling();
         ArchiveSettings archive = archive(Optional.empty());
         BucketSettings buckets = BucketSettings.read(top, this::path);
+        AlarmSettings alarms = AlarmSettings.read(top);
         top.refuseOtherKeys();
         Set<String> zones = new LinkedHashSet<>();
         nodes.forEach(node -> zones.add(node.zone()));
@@ -216,7 +219,8 @@ public final class ConfigFile {
                     scrub,
                     archive,
                     buckets,
-                    throttling);
+                    throttling,
+                    alarms);
         } catch (ConfigException e) {
             throw new ConfigException(fileName + ": " + e.line());
         }

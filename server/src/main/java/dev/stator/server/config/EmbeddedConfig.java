@@ -22,7 +22,8 @@ public record EmbeddedConfig(
         ScrubLimits scrub,
         ArchiveSettings archive,
         BucketSettings buckets,
-        ThrottlingMode throttling) {
+        ThrottlingMode throttling,
+        AlarmSettings alarms) {
     /** The zones of the embedded cluster, one storage node in each. */
     public static final List<String> ZONES = List.of("a", "b", "c");
 
@@ -42,7 +43,8 @@ public record EmbeddedConfig(
                 ScrubLimits.DEFAULT,
                 ArchiveSettings.NONE,
                 BucketSettings.NONE,
-                ThrottlingMode.OFF);
+                ThrottlingMode.OFF,
+                AlarmSettings.NONE);
     }
 
     /** The same with other tables and items to begin with. */
@@ -57,12 +59,13 @@ public record EmbeddedConfig(
                 scrub,
                 archive,
                 buckets,
-                throttling);
+                throttling,
+                alarms);
     }
 
     public EmbeddedConfig withDynamoDbLocal(boolean as) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, as, scrub, archive, buckets, throttling);
+                http, data, access, metrics, seed, as, scrub, archive, buckets, throttling, alarms);
     }
 
     public EmbeddedConfig withScrub(ScrubLimits limits) {
@@ -76,7 +79,8 @@ public record EmbeddedConfig(
                 limits,
                 archive,
                 buckets,
-                throttling);
+                throttling,
+                alarms);
     }
 
     public EmbeddedConfig withArchive(ArchiveSettings settings) {
@@ -90,7 +94,8 @@ public record EmbeddedConfig(
                 scrub,
                 settings,
                 buckets,
-                throttling);
+                throttling,
+                alarms);
     }
 
     public EmbeddedConfig withBuckets(BucketSettings settings) {
@@ -104,12 +109,38 @@ public record EmbeddedConfig(
                 scrub,
                 archive,
                 settings,
-                throttling);
+                throttling,
+                alarms);
     }
 
     public EmbeddedConfig withThrottling(ThrottlingMode mode) {
         return new EmbeddedConfig(
-                http, data, access, metrics, seed, asDynamoDbLocal, scrub, archive, buckets, mode);
+                http,
+                data,
+                access,
+                metrics,
+                seed,
+                asDynamoDbLocal,
+                scrub,
+                archive,
+                buckets,
+                mode,
+                alarms);
+    }
+
+    public EmbeddedConfig withAlarms(AlarmSettings settings) {
+        return new EmbeddedConfig(
+                http,
+                data,
+                access,
+                metrics,
+                seed,
+                asDynamoDbLocal,
+                scrub,
+                archive,
+                buckets,
+                throttling,
+                settings);
     }
 
     /** Returns the name of a zone's directory within the data directory. */

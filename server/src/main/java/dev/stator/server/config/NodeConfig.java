@@ -28,7 +28,8 @@ public record NodeConfig(
         ScrubLimits scrub,
         ArchiveSettings archive,
         BucketSettings buckets,
-        ThrottlingMode throttling) {
+        ThrottlingMode throttling,
+        AlarmSettings alarms) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -57,7 +58,8 @@ public record NodeConfig(
                 ScrubLimits.DEFAULT,
                 ArchiveSettings.NONE,
                 BucketSettings.NONE,
-                ThrottlingMode.OFF);
+                ThrottlingMode.OFF,
+                AlarmSettings.NONE);
     }
 
     public NodeConfig withScrub(ScrubLimits limits) {
@@ -73,7 +75,8 @@ public record NodeConfig(
                 limits,
                 archive,
                 buckets,
-                throttling);
+                throttling,
+                alarms);
     }
 
     public NodeConfig withArchive(ArchiveSettings settings) {
@@ -89,7 +92,8 @@ public record NodeConfig(
                 scrub,
                 settings,
                 buckets,
-                throttling);
+                throttling,
+                alarms);
     }
 
     public NodeConfig withBuckets(BucketSettings settings) {
@@ -105,7 +109,8 @@ public record NodeConfig(
                 scrub,
                 archive,
                 settings,
-                throttling);
+                throttling,
+                alarms);
     }
 
     public NodeConfig withThrottling(ThrottlingMode mode) {
@@ -121,7 +126,8 @@ public record NodeConfig(
                 scrub,
                 archive,
                 buckets,
-                mode);
+                mode,
+                alarms);
     }
 
     /** The node that this process is. */

@@ -2,8 +2,11 @@ package dev.stator.server.embedded;
 
 import dev.stator.core.node.port.ScrubLimits;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeList;
 import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.availability.Watch;
+import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
@@ -18,6 +21,8 @@ import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.monitoring.ArchiveMetrics;
+import dev.stator.server.monitoring.CertificateMetrics;
+import dev.stator.server.monitoring.FaultWatch;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
 import dev.stator.server.monitoring.ProcessMetrics;
@@ -53,6 +58,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * keep running.
  */
 public final class EmbeddedCluster implements RunningServer {
+    /** Names the process in its history and its alarms. */
+    private static final String NAME = "embedded";
+
     private static final long INDEX_POLL_MILLIS = 10;
     private static final int INDEX_POLLS_MAX = 3_000;
 
@@ -70,7 +78,8 @@ public final class EmbeddedCluster implements RunningServer {
     private volatile Optional<String> stopReason = Optional.empty();
     private final ClientListener http;
     private final EmbeddedNodes nodes;
-    private final HealthWatch watch;
+    private final HealthWatch health;
+    private final Watch watch = new Watch(NAME);
     private final Optional<MetricsEndpoint> metrics;
 
     public EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
@@ -97,7 +106,7 @@ public final class EmbeddedCluster implements RunningServer {
                             cluster,
                             config.access(),
                             true,
-                            transport,
+                            this::sendOfRouter,
                             () -> RouterClocks.of(clock.get()),
                             throttling);
             transport.routeRoutersTo(routers);
@@ -110,28 +119,50 @@ public final class EmbeddedCluster implements RunningServer {
                     new EmbeddedNodes(
                             zones, genesis, shared(routers, config.scrub()), this::allStopped);
             nodes.start();
-            this.watch = watch(cluster, routers);
+            this.health = watchHealth(cluster, routers);
             this.metrics =
                     config.metrics().isPresent()
                             ? Optional.of(
                                     ProcessMetrics.listen(
                                             config.metrics().get(),
                                             http,
-                                            watch,
+                                            health,
                                             List.copyOf(zones.lost().keySet()),
                                             this::addMetrics))
                             : Optional.empty();
             routers.awaitReadiness();
-            watch.start();
+            health.start();
             seed(config, routers);
             handler.seeded();
+            startWatch(config, genesis);
         } catch (StartException | InterruptedException | RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    private HealthWatch watch(List<ClusterNode> cluster, Routers routers) {
+    private void sendOfRouter(Envelope envelope) {
+        if (Watch.isAsked(envelope)) {
+            watch.answer(envelope, transport);
+        } else {
+            transport.send(envelope);
+        }
+    }
+
+    private void startWatch(EmbeddedConfig config, Genesis genesis) {
+        Optional<Path> directory =
+                config.data() instanceof DataLocation.Directory(Path path)
+                        ? Optional.of(path.resolve(Watch.DIRECTORY))
+                        : Optional.empty();
+        http.countInto(watch.measures());
+        watch.alarms().add(new FaultWatch(health, this::addFaults));
+        watch.start(
+                new Watch.Place(directory, 0, false, List::of),
+                genesis.clusterId(),
+                config.alarms().webhooks());
+    }
+
+    private HealthWatch watchHealth(List<ClusterNode> cluster, Routers routers) {
         NodeList all = new NodeList(0, cluster);
         Hearing hearing =
                 new Hearing(
@@ -209,6 +240,12 @@ public final class EmbeddedCluster implements RunningServer {
 
     private void addMetrics(MetricSnapshots.Builder all) {
         StoreMetrics.addTo(all, nodes.all(), memory);
+        WatchMetrics.addTo(all, watch);
+        addFaults(all);
+    }
+
+    private void addFaults(MetricSnapshots.Builder all) {
+        CertificateMetrics.addTo(all, http);
         ScrubMetrics.addTo(all, nodes.all());
         ArchiveMetrics.addTo(all, nodes.all(), archive.counts());
     }
@@ -261,8 +298,8 @@ public final class EmbeddedCluster implements RunningServer {
         if (!closing.compareAndSet(false, true)) {
             return;
         }
-        if (watch != null) {
-            watch.close();
+        if (health != null) {
+            health.close();
         }
         watchLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
         if (metrics != null) {
@@ -271,6 +308,7 @@ public final class EmbeddedCluster implements RunningServer {
         if (http != null) {
             http.finish();
         }
+        watch.close();
         if (nodes != null) {
             nodes.close();
         } else {

@@ -1,6 +1,7 @@
 package dev.stator.server.frontend;
 
 import dev.stator.server.auth.SigV4Verifier;
+import dev.stator.server.availability.Measures;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.FileWatch;
@@ -20,6 +21,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +36,10 @@ public final class ClientListener implements AutoCloseable {
 
     private final HttpServer http;
     private final List<FileWatch> watches;
+    private final Optional<TlsIdentity> tls;
 
-    private ClientListener(HttpServer http, List<FileWatch> watches) {
+    private ClientListener(HttpServer http, List<FileWatch> watches, Optional<TlsIdentity> tls) {
+        this.tls = tls;
         this.http = http;
         this.watches = watches;
     }
@@ -61,7 +65,7 @@ public final class ClientListener implements AutoCloseable {
         try {
             HttpServer http = HttpServer.start(config, tls, verifier, handler, sharedThreads);
             watches.forEach(FileWatch::start);
-            return new ClientListener(http, watches);
+            return new ClientListener(http, watches, tls);
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);
         }
@@ -97,6 +101,15 @@ public final class ClientListener implements AutoCloseable {
 
     public List<RequestMeter> meters() {
         return http.meters();
+    }
+
+    public void countInto(Measures measures) {
+        http.countInto(measures);
+    }
+
+    /** Returns when the certificate expires; empty without TLS. */
+    public Optional<Instant> certificateEnd() {
+        return tls.map(TlsIdentity::end);
     }
 
     public int openConnections() {

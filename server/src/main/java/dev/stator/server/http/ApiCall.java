@@ -52,6 +52,11 @@ public final class ApiCall implements Router.Requester {
     }
 
     @Override
+    public void uses(String tableName) {
+        exchange.uses(tableName);
+    }
+
+    @Override
     public boolean reserve(long bytes) {
         return exchange.reservation().tryTake(bytes);
     }

@@ -192,6 +192,7 @@ final class ApiFrontDoor {
         ParseMemory memory = exchange.reservation().forParsing(sent.length());
         ApiRequest read =
                 json.read(operation.get(), body.bytes(), body.offset(), body.length(), memory);
+        exchange.isFrom(caller.accountId(), read);
         return new ApiCall(addressed(read, target.host()), caller, exchange);
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One request of a connection and its response. Created and completed by the event loop; only
  * {@link #answer} and {@link #fail} may be called by other threads.
  */
-final class Exchange {
+final class Exchange extends MeasuredRequest {
     private final HttpConnection connection;
     private final RequestId requestId = new RequestId();
     private final long receivedAtNanos;
@@ -72,7 +72,14 @@ final class Exchange {
     /** Counts the answer; what names no operation is not counted. */
     void count(RequestMeter.Outcome outcome) {
         if (operation != null) {
-            loop().meter().record(operation, outcome, System.nanoTime() - receivedAtNanos);
+            long nanos = System.nanoTime() - receivedAtNanos;
+            loop().meter().record(operation, outcome, nanos);
+            boolean isTooLate = connection.hasInputEnded() && wasGivenUp(nanos);
+            measure(
+                    loop().counts(),
+                    operation,
+                    isTooLate ? RequestMeter.Outcome.FAILED : outcome,
+                    nanos);
         }
     }
 
@@ -171,7 +178,10 @@ final class Exchange {
 
     /** The client has gone: frees the response, and lets no other come. */
     void discard() {
-        answered.set(true);
+        long nanos = System.nanoTime() - receivedAtNanos;
+        if (!answered.getAndSet(true) && operation != null && wasGivenUp(nanos)) {
+            measure(loop().counts(), operation, RequestMeter.Outcome.FAILED, nanos);
+        }
         if (response != null) {
             memory.giveBack(response.bodyBytes());
             response.discard();

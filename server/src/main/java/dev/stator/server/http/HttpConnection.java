@@ -107,6 +107,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return loop;
     }
 
+    /** Returns whether the client has closed its side of the connection. */
+    boolean hasInputEnded() {
+        return inputEnded;
+    }
+
     boolean isInLoop() {
         return loop.eventLoop().inEventLoop();
     }
@@ -295,6 +300,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
+        exchange.endsWith(error);
         exchange.count(ErrorMapping.outcome(error));
         Overload.of(error).ifPresent(loop.meter()::refused);
         respond(exchange, server.responses().error(exchange, error, channel.alloc()));

@@ -1,6 +1,7 @@
 package dev.stator.server.http;
 
 import dev.stator.server.auth.SigV4Verifier;
+import dev.stator.server.availability.Measures;
 import dev.stator.server.json.ApiJson;
 import dev.stator.server.metrics.RequestMeter;
 import dev.stator.server.tls.TlsIdentity;
@@ -183,6 +184,11 @@ public final class HttpServer implements AutoCloseable {
         return loops.values().stream().map(LoopContext::meter).toList();
     }
 
+    /** Has each event loop pass its requests and its freezes to the measures. */
+    public void countInto(Measures measures) {
+        loops.values().forEach(loop -> loop.countInto(measures));
+    }
+
     /** How many connections are open. */
     public int openConnections() {
         return context.openConnections().open();
@@ -214,6 +220,9 @@ public final class HttpServer implements AutoCloseable {
             long waitNanos = context.config().timeouts().close().toNanos();
             if (!context.openConnections().awaitNone(waitNanos)) {
                 LOG.warn("Closing with {} still open", context.openConnections());
+            }
+            for (LoopContext loop : loops.values()) {
+                loop.finishCounting();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,7 @@
 package dev.stator.server.http;
 
+import dev.stator.server.availability.LoopCounts;
+import dev.stator.server.availability.Measures;
 import dev.stator.server.metrics.RequestMeter;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
@@ -21,9 +23,11 @@ final class LoopContext {
     private final HttpDate date = new HttpDate();
     private final ResponseHead head = new ResponseHead();
     private final RequestMeter meter = new RequestMeter();
+    private final LoopCounts counts = new LoopCounts();
     private final Queue<HttpConnection> unflushed = new ArrayDeque<>();
     private final Runnable flush = this::flush;
     private boolean flushScheduled;
+    private volatile Runnable lastTick = () -> {};
     private final Set<HttpConnection> connections = new LinkedHashSet<>();
 
     LoopContext(int index, EventLoop eventLoop) {
@@ -46,6 +50,24 @@ final class LoopContext {
     /** Counts what is answered. */
     RequestMeter meter() {
         return meter;
+    }
+
+    LoopCounts counts() {
+        return counts;
+    }
+
+    /** Hands the counts over at each tick, from now on. Any thread may call it. */
+    void countInto(Measures measures) {
+        Runnable tick = () -> counts.tick(measures, System.currentTimeMillis());
+        lastTick = tick;
+        var _ =
+                eventLoop.scheduleWithFixedDelay(
+                        tick, 0, LoopCounts.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Hands the last counts over, and waits a little for that. Called by no event loop. */
+    void finishCounting() throws InterruptedException {
+        var _ = eventLoop.submit(lastTick).await(LoopCounts.TICK_MILLIS);
     }
 
     /** Where the heads of responses are written. */

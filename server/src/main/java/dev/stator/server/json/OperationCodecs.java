@@ -1,8 +1,10 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.api.AlarmsResponse;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ArchiveResponse;
+import dev.stator.core.operations.api.AvailabilityResponse;
 import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
@@ -89,6 +91,12 @@ final class OperationCodecs {
                 PartitionsResponse.class,
                 GroupsCodec::write);
         add(Operation.LIST_GROUPS, GroupsCodec::readList, GroupsResponse.class, GroupsCodec::write);
+        add(
+                Operation.DESCRIBE_AVAILABILITY,
+                WatchCodec::readAvailability,
+                AvailabilityResponse.class,
+                WatchCodec::write);
+        add(Operation.LIST_ALARMS, WatchCodec::readAlarms, AlarmsResponse.class, WatchCodec::write);
         add(Operation.LIST_SCRUBS, ScrubsCodec::read, ScrubsResponse.class, ScrubsCodec::write);
         add(
                 Operation.LIST_EVENTS,

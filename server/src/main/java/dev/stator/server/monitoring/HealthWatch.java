@@ -1,5 +1,6 @@
 package dev.stator.server.monitoring;
 
+import dev.stator.core.alarms.Condition;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out what the nodes of this process cannot see from their replicas: whether there is a
- * quorum, and which replicas they lack. It reports to the log and the metrics, and adds outages to
- * the cluster's events. It runs on a virtual thread of its own, which waits for each answer.
+ * quorum, and which replicas they lack. It reports to the alarms and the metrics, and adds outages
+ * to the cluster's events. It runs on a virtual thread of its own, which waits for each answer.
  */
 public final class HealthWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
@@ -55,8 +56,8 @@ public final class HealthWatch implements AutoCloseable {
     private final Hearing hearing;
     private final BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane;
     private final ExpectedReplicas expected = new ExpectedReplicas();
-    private final QuorumLog ofControlPlane = new QuorumLog("the control plane", LOG::warn);
-    private final QuorumLog ofPartitions = new QuorumLog("all its partitions", LOG::warn);
+    private final QuorumLoss ofControlPlane = new QuorumLoss("the control plane");
+    private final QuorumLoss ofPartitions = new QuorumLoss("all its partitions");
     private final Deque<String> unsent = new ArrayDeque<>();
     private final Thread thread = Thread.ofVirtual().name("health-watch").unstarted(this::run);
     private volatile boolean hasQuorum;
@@ -90,6 +91,16 @@ public final class HealthWatch implements AutoCloseable {
 
     ExpectedReplicas expected() {
         return expected;
+    }
+
+    /** Returns the losses of a quorum that last. Any thread may call it. */
+    List<Condition> conditions() {
+        return ofControlPlane.condition().or(ofPartitions::condition).stream().toList();
+    }
+
+    /** Returns the names of the nodes that this process does not hear. */
+    public List<String> unheard() {
+        return hearing.names(false);
     }
 
     /** Returns whether the control plane has answered the last probe. */
@@ -150,7 +161,7 @@ public final class HealthWatch implements AutoCloseable {
     }
 
     /**
-     * Logs partitions without a quorum. It reads the replicas only if enough nodes are unheard for
+     * Notes partitions without a quorum. It reads the replicas only if enough nodes are unheard for
      * that.
      */
     private void checkPartitions(int unheard) {

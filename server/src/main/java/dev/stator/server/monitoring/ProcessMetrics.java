@@ -135,7 +135,7 @@ public final class ProcessMetrics {
         return gauge.build();
     }
 
-    private static void addReplicas(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
+    static void addReplicas(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
         all.metricSnapshot(
                 perNode("stator_replicas", "Replicas of partitions on a node.", nodes, _ -> 1));
         all.metricSnapshot(

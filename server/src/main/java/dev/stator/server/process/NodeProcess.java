@@ -14,6 +14,8 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.availability.Watch;
+import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.NodeConfig;
@@ -34,6 +36,8 @@ import dev.stator.server.launch.StartFailures;
 import dev.stator.server.memory.MemoryBudget;
 import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.monitoring.ArchiveMetrics;
+import dev.stator.server.monitoring.CertificateMetrics;
+import dev.stator.server.monitoring.FaultWatch;
 import dev.stator.server.monitoring.HealthWatch;
 import dev.stator.server.monitoring.Hearing;
 import dev.stator.server.monitoring.ProcessMetrics;
@@ -59,6 +63,7 @@ import dev.stator.server.transport.Transport;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.store.RocksPartitionStore;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -86,6 +91,7 @@ final class NodeProcess implements RunningServer {
     private final Optional<ProcessArchive> archive;
     private final Optional<Buckets> buckets;
     private final WallClocks clocks;
+    private final Watch watch;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Optional<String> stopReason = Optional.empty();
@@ -104,6 +110,9 @@ final class NodeProcess implements RunningServer {
      */
     private Optional<DataDirectory> restorable = Optional.empty();
 
+    /** Whether a version that keeps no history could open the directory before this run. */
+    private boolean mayFollowOlder;
+
     private final ClientListener http;
     private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
 
@@ -117,6 +126,7 @@ final class NodeProcess implements RunningServer {
         this.processors = processors;
         this.memory = ProcessMemory.budget(1, config.self().roles().hostReplicas());
         this.config = config;
+        this.watch = new Watch(config.name());
         this.buckets = Buckets.of(config);
         this.archive = ProcessArchive.ofNode(config.archive());
         this.security = NodeSecurity.start(config);
@@ -146,6 +156,8 @@ final class NodeProcess implements RunningServer {
                 new ClusterEntry(config, directory, rpc, new HelloSender(group, security.tls()));
         NodeFiles files = entry.openFiles();
         parts.push(files);
+        mayFollowOlder =
+                files.featureLevel() < FeatureLevel.WATCH && files.lastGroupLost().isEmpty();
         security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
         return run(entry.enter(files, ShardCount.offered(config, processors)), files, rpc, threads);
     }
@@ -223,7 +235,9 @@ final class NodeProcess implements RunningServer {
         ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
         parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
         ClientListener server = listenForClients(own, runtime, threads);
-        tellMetrics(server, runtime, rpc, watch(runtime, nodes, controlPlane));
+        HealthWatch health = watchHealth(runtime, nodes, controlPlane);
+        tellMetrics(server, runtime, rpc, health);
+        startWatch(server, files, genesis, health);
         return server;
     }
 
@@ -232,6 +246,7 @@ final class NodeProcess implements RunningServer {
         RoleHandler handler = new RoleHandler(config.self(), own, runtime);
         boolean isRouter = config.self().roles().has(NodeRole.ROUTER);
         ClientAccess access = isRouter ? config.access() : config.access().withoutConsole();
+        parts.push(watch); // It closes after the listener, and so gets the last counts.
         ClientListener server =
                 ClientListener.start(config.self().http(), access, memory, handler, threads.http());
         parts.push(server);
@@ -268,7 +283,20 @@ final class NodeProcess implements RunningServer {
                 this::nodeFailed);
     }
 
-    private HealthWatch watch(
+    private void startWatch(
+            ClientListener server, NodeFiles files, Genesis genesis, HealthWatch health) {
+        server.countInto(watch.measures());
+        watch.start(
+                new Watch.Place(
+                        Optional.of(config.self().dataDir().resolve(Watch.DIRECTORY)),
+                        files.runs().incarnation(),
+                        mayFollowOlder,
+                        health::unheard),
+                genesis.clusterId(),
+                config.alarms().webhooks());
+    }
+
+    private HealthWatch watchHealth(
             NodeRuntime runtime,
             KnownNodes nodes,
             BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane) {
@@ -276,35 +304,42 @@ final class NodeProcess implements RunningServer {
                 new Hearing(
                         nodes::present,
                         other -> other.equals(runtime.nodeId()) || silentNodes.hears(other));
-        HealthWatch watch =
+        HealthWatch health =
                 new HealthWatch(
                         "node '%s'".formatted(config.name()),
                         List.of(runtime),
                         hearing,
                         controlPlane);
-        parts.push(watch);
-        watch.start();
-        return watch;
+        parts.push(health);
+        health.start();
+        return health;
     }
 
+    /** Passes the metrics of faults to the alarms, and serves all metrics if that is configured. */
     private void tellMetrics(
-            ClientListener server, NodeRuntime runtime, RpcServer rpc, HealthWatch watch)
+            ClientListener server, NodeRuntime runtime, RpcServer rpc, HealthWatch health)
             throws StartException {
+        Consumer<MetricSnapshots.Builder> faults =
+                all -> {
+                    ScrubMetrics.addTo(all, List.of(runtime));
+                    archive.ifPresent(
+                            opened -> ArchiveMetrics.addTo(all, List.of(runtime), opened.counts()));
+                    RpcMetrics.addTo(all, rpc, security.tls(), clocks);
+                    CertificateMetrics.addTo(all, server);
+                };
+        watch.alarms().add(new FaultWatch(health, faults));
         if (config.metrics().isPresent()) {
             MetricsEndpoint endpoint =
                     ProcessMetrics.listen(
                             config.metrics().get(),
                             server,
-                            watch,
+                            health,
                             List.of(),
                             all -> {
                                 all.metricSnapshot(ProcessMetrics.roles(config.self()));
                                 StoreMetrics.addTo(all, List.of(runtime), memory);
-                                ScrubMetrics.addTo(all, List.of(runtime));
-                                archive.ifPresent(opened ->
-                                        ArchiveMetrics.addTo(
-                                                all, List.of(runtime), opened.counts()));
-                                RpcMetrics.addTo(all, rpc, security.tls(), clocks);
+                                WatchMetrics.addTo(all, watch);
+                                faults.accept(all);
                             });
             parts.push(endpoint);
             metrics = Optional.of(endpoint);
@@ -415,6 +450,8 @@ final class NodeProcess implements RunningServer {
     private void deliver(Envelope envelope, int wireBytes) {
         if (envelope.to().role() == Address.Role.ROUTER) {
             routers.ifPresent(all -> all.deliver(envelope));
+        } else if (Watch.isAsked(envelope)) {
+            toOthers.ifPresent(transport -> watch.answer(envelope, transport));
         } else {
             node.ifPresent(runtime -> runtime.deliver(envelope, wireBytes));
         }

@@ -36,6 +36,7 @@ public record OwnReplicas(
                         shard -> shard.scrubs(groups, order),
                         all -> reply.accept(new AdminResponse.Scrubs(isOn, all, files.report())));
             }
+            case AdminRequest.ToEachWatch _ -> reply.accept(FeatureLevel.answerOfOlder(request));
             case AdminRequest.CountReplicas _ ->
                     gather(ShardRunner::status, all -> reply.accept(counts(all)));
             case AdminRequest.DescribeReplicas(List<GroupId> groups) ->

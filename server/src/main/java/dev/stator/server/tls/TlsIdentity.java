@@ -6,6 +6,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.security.cert.CertificateException;
+import java.time.Instant;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ public final class TlsIdentity {
 
     private final TlsFiles files;
     private volatile SslContext context;
+    private volatile Instant end;
 
     /**
      * Reads the files.
@@ -28,7 +30,9 @@ public final class TlsIdentity {
      */
     public TlsIdentity(TlsFiles files) {
         this.files = files;
-        this.context = load(files);
+        KeyedCertificate own = KeyedCertificate.read(files);
+        this.context = load(files, own);
+        this.end = own.certificate().getNotAfter().toInstant();
     }
 
     /**
@@ -37,7 +41,14 @@ public final class TlsIdentity {
      * @throws ConfigException if they cannot be used; then everything stays as it was
      */
     public void read() {
-        context = load(files);
+        KeyedCertificate own = KeyedCertificate.read(files);
+        context = load(files, own);
+        end = own.certificate().getNotAfter().toInstant();
+    }
+
+    /** Returns when the certificate that is offered expires. */
+    public Instant end() {
+        return end;
     }
 
     /** What the next connection is to be offered. */
@@ -45,8 +56,7 @@ public final class TlsIdentity {
         return context;
     }
 
-    private static SslContext load(TlsFiles files) {
-        KeyedCertificate own = KeyedCertificate.read(files);
+    private static SslContext load(TlsFiles files, KeyedCertificate own) {
         try {
             own.certificate().checkValidity();
         } catch (CertificateException outOfTime) {

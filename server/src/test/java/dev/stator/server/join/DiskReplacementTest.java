@@ -9,6 +9,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.replication.NodeId;
+import dev.stator.server.config.AlarmSettings;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.BucketSettings;
 import dev.stator.server.config.ClientAccess;
@@ -163,7 +164,8 @@ class DiskReplacementTest {
                         ScrubLimits.DEFAULT,
                         ArchiveSettings.NONE,
                         BucketSettings.NONE,
-                        ThrottlingMode.OFF);
+                        ThrottlingMode.OFF,
+                        AlarmSettings.NONE);
         return run(config, empty);
     }
 

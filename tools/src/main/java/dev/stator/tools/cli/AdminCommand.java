@@ -41,6 +41,8 @@ final class AdminCommand {
         Terminal terminal = new Terminal(out, environment);
         return List.of(
                 new NodeQuestions.HealthCheck(terminal).commandLine(),
+                new AvailabilityQuestion(terminal).commandLine(),
+                new AlarmsQuestion(terminal).commandLine(),
                 new UpgradeCheckCommand(out, environment).commandLine(),
                 new NodeQuestions.Nodes(terminal).commandLine(),
                 new PartitionQuestions.Groups(terminal).commandLine(),

@@ -47,6 +47,8 @@ public sealed interface ApiRequest
                 ListPartitionsRequest,
                 ListScrubsRequest,
                 ListEventsRequest,
+                DescribeAvailabilityRequest,
+                ListAlarmsRequest,
                 DescribeArchiveRequest,
                 ConfigureThrottlingRequest,
                 DrainNodeRequest,

@@ -1,24 +1,22 @@
 package dev.stator.server.monitoring;
 
+import dev.stator.core.alarms.AlarmKind;
+import dev.stator.core.alarms.Condition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
-/** Logs the loss of a quorum, repeats the warning each minute, and describes the recovery. */
-final class QuorumLog {
-    static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
-
+/** Holds the loss of a quorum as the condition of an alarm, and describes the recovery. */
+final class QuorumLoss {
     private static final String RECOVERY_HINT =
             ". If their disks are lost for good, keep this directory: 'stator recover' reads its tables";
 
     private final String subject;
-    private final Consumer<String> warn;
     private OptionalLong lostAtNanos = OptionalLong.empty();
-    private long warnedAtNanos;
+    private volatile Optional<Condition> condition = Optional.empty();
 
     /** The nodes that were not heard at some time of the present outage. */
     private final Set<String> unheard = new TreeSet<>();
@@ -26,9 +24,13 @@ final class QuorumLog {
     /**
      * @param subject what has or lacks the quorum, such as "the control plane"
      */
-    QuorumLog(String subject, Consumer<String> warn) {
+    QuorumLoss(String subject) {
         this.subject = subject;
-        this.warn = warn;
+    }
+
+    /** Is present while there is no quorum. Any thread may call it. */
+    Optional<Condition> condition() {
+        return condition;
     }
 
     /**
@@ -39,11 +41,9 @@ final class QuorumLog {
      */
     void lost(String detail, List<String> unheardNow, long nowNanos) {
         unheard.addAll(unheardNow);
-        if (lostAtNanos.isEmpty() || nowNanos - warnedAtNanos >= REPEAT_NANOS) {
-            lostAtNanos = OptionalLong.of(lostAtNanos.orElse(nowNanos));
-            warnedAtNanos = nowNanos;
-            warn.accept("no quorum: " + detail + RECOVERY_HINT);
-        }
+        lostAtNanos = OptionalLong.of(lostAtNanos.orElse(nowNanos));
+        String message = "no quorum: " + detail + RECOVERY_HINT;
+        condition = Optional.of(new Condition(AlarmKind.NO_QUORUM, subject, message));
     }
 
     /** Records that there is a quorum. Returns a description of the outage, if this ends one. */
@@ -53,6 +53,7 @@ final class QuorumLog {
         }
         long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - lostAtNanos.getAsLong());
         lostAtNanos = OptionalLong.empty();
+        condition = Optional.empty();
         String cause = unheard.isEmpty() ? "" : "; it did not hear " + String.join(", ", unheard);
         unheard.clear();
         return Optional.of(

@@ -1,0 +1,53 @@
+package dev.stator.core.alarms;
+
+import dev.stator.core.alarms.AlarmKind.Severity;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import java.util.Locale;
+
+/**
+ * An alarm of one process.
+ *
+ * @param name the title of its kind, which the receiving node need not know
+ * @param sinceMillis since when its condition holds
+ * @param untilMillis when it has ended; 0 while it fires
+ */
+public record Alarm(
+        String name,
+        Severity severity,
+        String subject,
+        String message,
+        long sinceMillis,
+        long untilMillis) {
+    public boolean fires() {
+        return untilMillis == 0;
+    }
+
+    /** Returns the place in the manual that says what to do. */
+    public String page() {
+        return "docs/operate/alarms.md#" + name.toLowerCase(Locale.ROOT);
+    }
+
+    Alarm endedAt(long millis) {
+        return new Alarm(name, severity, subject, message, sinceMillis, millis);
+    }
+
+    public void write(BinaryWriter writer) {
+        writer.writeString(name);
+        writer.writeBoolean(severity == Severity.CRITICAL);
+        writer.writeString(subject);
+        writer.writeString(message);
+        writer.writeVarint(sinceMillis);
+        writer.writeVarint(untilMillis);
+    }
+
+    public static Alarm read(BinaryReader reader) {
+        return new Alarm(
+                reader.readString(),
+                reader.readBoolean() ? Severity.CRITICAL : Severity.WARNING,
+                reader.readString(),
+                reader.readString(),
+                reader.readVarint(),
+                reader.readVarint());
+    }
+}

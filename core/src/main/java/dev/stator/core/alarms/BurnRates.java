@@ -1,0 +1,184 @@
+package dev.stator.core.alarms;
+
+import dev.stator.core.availability.AvailabilityReport;
+import dev.stator.core.availability.Counts;
+import dev.stator.core.availability.Subject;
+import dev.stator.core.availability.SubjectCounts;
+import dev.stator.core.availability.Tally;
+import dev.stator.model.error.ThrottlingReason.Access;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finds the subjects that use up their error budget too quickly. The burn rate is the part of
+ * requests that fail, divided by the part that the objective allows. It has to be high over a long
+ * window, so that the loss matters, and over a short one, so that the alarm ends soon after its
+ * cause. Reads and writes are judged apart.
+ *
+ * <p>A rate of 14.4 for an hour takes 2 % of the budget of 30 days, and 6 for six hours takes 5 %.
+ */
+public final class BurnRates {
+    /** Fewer failures in the short window raise no alarm, however few requests there are. */
+    static final int FAILURES_MIN = 5;
+
+    /** One round of a canary that meets a change of leaders fails up to half as many calls. */
+    static final int CANARY_FAILURES_MIN = 60;
+
+    private static final double FAST_RATE = 14.4;
+    private static final double SLOW_RATE = 6;
+    private static final double BUDGET = 1 - AvailabilityReport.OBJECTIVE;
+
+    /** Counts the requests of about the last so many minutes, in sixths of that time. */
+    private static final class Window {
+        private static final int PARTS = 6;
+
+        private final int minutes;
+
+        /** Requests and failures of each part, in a ring. */
+        private final long[] counts = new long[2 * PARTS];
+
+        private long newestPart;
+
+        Window(int minutes) {
+            this.minutes = minutes;
+        }
+
+        private void advance(long second) {
+            long part = second / (minutes * 60L / PARTS);
+            for (long next = newestPart + 1; next <= Math.min(part, newestPart + PARTS); next++) {
+                counts[placeOf(next)] = 0;
+                counts[placeOf(next) + 1] = 0;
+            }
+            newestPart = part;
+        }
+
+        private static int placeOf(long part) {
+            return 2 * Math.floorMod(part, PARTS);
+        }
+
+        void add(Tally tally) {
+            counts[placeOf(newestPart)] += tally.requests();
+            counts[placeOf(newestPart) + 1] += tally.failed();
+        }
+
+        long requests() {
+            return sum(0);
+        }
+
+        long failed() {
+            return sum(1);
+        }
+
+        private long sum(int first) {
+            long sum = 0;
+            for (int i = first; i < counts.length; i += 2) {
+                sum += counts[i];
+            }
+            return sum;
+        }
+
+        double rate() {
+            return failed() == 0 ? 0 : (double) failed() / (double) requests() / BUDGET;
+        }
+    }
+
+    private static final class Windows {
+        private final Window fastShort = new Window(5);
+        private final Window fastLong = new Window(60);
+        private final Window slowShort = new Window(30);
+        private final Window slowLong = new Window(360);
+        private final List<Window> all = List.of(fastShort, fastLong, slowShort, slowLong);
+    }
+
+    private record Key(Subject subject, Access access) {}
+
+    /** Each kind has a bound of its own, so applications cannot crowd out the service. */
+    private final Map<Subject.Kind, Map<Key, Windows>> kinds = new EnumMap<>(Subject.Kind.class);
+
+    public void add(Subject subject, Counts counts, long nowSecond) {
+        Map<Key, Windows> known = kinds.computeIfAbsent(subject.kind(), _ -> new LinkedHashMap<>());
+        for (Access access : Access.values()) {
+            if (counts.of(access).requests() == 0) {
+                continue;
+            }
+            Key key = new Key(subject, access);
+            if (known.size() >= 2 * SubjectCounts.SUBJECTS_MAX && !known.containsKey(key)) {
+                key = new Key(subject.kind().others(), access);
+            }
+            for (Window window : known.computeIfAbsent(key, _ -> new Windows()).all) {
+                window.advance(nowSecond);
+                window.add(counts.of(access));
+            }
+        }
+    }
+
+    /** Returns what burns now. A table is left out while the whole service burns as quickly. */
+    public List<Condition> conditions(long nowSecond) {
+        List<Condition> found = new ArrayList<>();
+        Map<Access, AlarmKind> ofService = new EnumMap<>(Access.class);
+        for (Map<Key, Windows> known : kinds.values()) {
+            for (Windows windows : known.values()) {
+                windows.all.forEach(window -> window.advance(nowSecond));
+            }
+            known.values().removeIf(windows -> windows.slowLong.requests() == 0);
+            for (Map.Entry<Key, Windows> each : known.entrySet()) {
+                Key key = each.getKey();
+                Condition condition = judge(key, each.getValue()).orElse(null);
+                if (condition == null) {
+                    continue;
+                }
+                if (key.subject.equals(Subject.SERVICE)) {
+                    ofService.put(key.access, condition.kind());
+                }
+                AlarmKind whole = ofService.get(key.access);
+                boolean isCovered =
+                        whole == condition.kind() || whole == AlarmKind.AVAILABILITY_BURNS_FAST;
+                if (key.subject.kind() != Subject.Kind.TABLE || !isCovered) {
+                    found.add(condition);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static Optional<Condition> judge(Key key, Windows windows) {
+        int least = key.subject.kind() == Subject.Kind.CANARY ? CANARY_FAILURES_MIN : FAILURES_MIN;
+        boolean isFast = burns(windows.fastShort, windows.fastLong, FAST_RATE, least);
+        if (!isFast && !burns(windows.slowShort, windows.slowLong, SLOW_RATE, least)) {
+            return Optional.empty();
+        }
+        AlarmKind kind =
+                switch (key.subject.kind()) {
+                    case SERVICE, TABLE ->
+                            isFast
+                                    ? AlarmKind.AVAILABILITY_BURNS_FAST
+                                    : AlarmKind.AVAILABILITY_BURNS_SLOWLY;
+                    case CANARY ->
+                            isFast ? AlarmKind.CANARY_BURNS_FAST : AlarmKind.CANARY_BURNS_SLOWLY;
+                    case APPLICATION -> AlarmKind.APPLICATION_BURNS;
+                };
+        Window recent = isFast ? windows.fastShort : windows.slowShort;
+        String requests = key.access == Access.READ ? "reads" : "writes";
+        return Optional.of(
+                new Condition(
+                        kind,
+                        key.subject.forPeople() + ", " + requests,
+                        String.format(
+                                Locale.ROOT,
+                                "%d of %d %s failed in the last %d minutes: %.0f times what the objective allows",
+                                recent.failed(),
+                                recent.requests(),
+                                requests,
+                                recent.minutes,
+                                recent.rate())));
+    }
+
+    private static boolean burns(Window recent, Window longer, double rate, int failuresMin) {
+        return recent.failed() >= failuresMin && recent.rate() > rate && longer.rate() > rate;
+    }
+}

@@ -1,0 +1,93 @@
+package dev.stator.core.availability;
+
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.codec.MalformedEncodingException;
+import java.util.List;
+
+/**
+ * A question about the history of a node. Times are seconds since 1970.
+ *
+ * @param toSecond the first second that is not asked for
+ * @param kind whose counts make the points
+ * @param account selects subjects; empty for all
+ * @param name selects subjects; empty for all
+ * @param listsSubjects whether the totals of each subject are wanted; of the service, of its tables
+ */
+public record HistoryQuery(
+        long fromSecond,
+        long toSecond,
+        int stepSeconds,
+        Subject.Kind kind,
+        String account,
+        String name,
+        boolean listsSubjects) {
+    /** Availability is measured for each period of this length. */
+    public static final int PERIOD_SECONDS = 300;
+
+    /** Nodes keep the periods for so long. */
+    public static final int KEPT_SECONDS = 90 * 86_400;
+
+    /** Nodes keep single seconds for so long. */
+    public static final int RECENT_SECONDS = 2 * 3_600;
+
+    public static final int POINTS_MAX = 2_000;
+
+    /** The numbers in messages. The list only grows at its end. */
+    private static final List<Subject.Kind> KINDS =
+            List.of(
+                    Subject.Kind.SERVICE,
+                    Subject.Kind.TABLE,
+                    Subject.Kind.CANARY,
+                    Subject.Kind.APPLICATION);
+
+    /** Returns the first second of a second's period. */
+    public static long periodOf(long second) {
+        return second - Math.floorMod(second, PERIOD_SECONDS);
+    }
+
+    public boolean isByPeriods() {
+        return stepSeconds % PERIOD_SECONDS == 0;
+    }
+
+    public int points() {
+        return (int) Math.ceilDiv(toSecond - fromSecond, stepSeconds);
+    }
+
+    public Subject.Kind listedKind() {
+        return kind == Subject.Kind.SERVICE ? Subject.Kind.TABLE : kind;
+    }
+
+    boolean selects(Subject subject) {
+        return (account.isEmpty() || account.equals(subject.account()))
+                && (name.isEmpty() || name.equals(subject.name()));
+    }
+
+    public void write(BinaryWriter writer) {
+        writer.writeVarint(fromSecond);
+        writer.writeVarint(toSecond);
+        writer.writeVarint(stepSeconds);
+        writer.writeByte(KINDS.indexOf(kind));
+        writer.writeString(account);
+        writer.writeString(name);
+        writer.writeBoolean(listsSubjects);
+    }
+
+    public static HistoryQuery read(BinaryReader reader) {
+        long fromSecond = reader.readVarint();
+        long toSecond = reader.readVarint();
+        int stepSeconds = reader.readVarint32();
+        int kind = reader.readByte();
+        if (kind < 0 || kind >= KINDS.size()) {
+            throw new MalformedEncodingException("unknown kind of subject: " + kind);
+        }
+        return new HistoryQuery(
+                fromSecond,
+                toSecond,
+                stepSeconds,
+                KINDS.get(kind),
+                reader.readString(),
+                reader.readString(),
+                reader.readBoolean());
+    }
+}

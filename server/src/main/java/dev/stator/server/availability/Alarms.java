@@ -1,0 +1,101 @@
+package dev.stator.server.availability;
+
+import dev.stator.core.alarms.Alarm;
+import dev.stator.core.alarms.AlarmBook;
+import dev.stator.core.alarms.BurnRates;
+import dev.stator.core.alarms.Condition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The alarms of this process. It gathers the conditions on a virtual thread, and logs the alarms.
+ */
+public final class Alarms {
+    private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
+    private static final long LOOK_EVERY_MILLIS = 1_000;
+
+    private final Measures measures;
+    private final List<Supplier<List<Condition>>> sources = new CopyOnWriteArrayList<>();
+    private final BurnRates burnRates = new BurnRates();
+    private final AlarmBook book = new AlarmBook();
+    private final Thread thread = Thread.ofVirtual().name("alarms").unstarted(this::run);
+    private volatile List<Alarm> all = List.of();
+
+    Alarms(Measures measures) {
+        this.measures = measures;
+    }
+
+    /**
+     * Adds a source, which is asked each second for all its conditions that hold. It may wait
+     * briefly. Any thread may call this.
+     */
+    public void add(Supplier<List<Condition>> source) {
+        sources.add(source);
+    }
+
+    /** Returns the alarms that have ended lately, and then those that fire. */
+    List<Alarm> all() {
+        return all;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            while (!thread.isInterrupted()) {
+                Thread.sleep(LOOK_EVERY_MILLIS);
+                look(System.currentTimeMillis());
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look(long nowMillis) {
+        long second = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
+        for (var ofKind : measures.takeForAlarms().kinds().values()) {
+            ofKind.forEach((subject, counts) -> burnRates.add(subject, counts, second));
+        }
+        List<Condition> conditions = new ArrayList<>(burnRates.conditions(second));
+        for (Supplier<List<Condition>> source : sources) {
+            try {
+                conditions.addAll(source.get());
+            } catch (RuntimeException bug) {
+                LOG.error("a source of alarms failed", bug);
+            }
+        }
+        if (!thread.isInterrupted()) { // What a stopping process sees of itself is no alarm.
+            List<Alarm> announced = book.update(conditions, nowMillis);
+            all = book.all();
+            announced.forEach(Alarms::log);
+        }
+    }
+
+    private static void log(Alarm alarm) {
+        String name =
+                alarm.name() + (alarm.subject().isEmpty() ? "" : " (" + alarm.subject() + ")");
+        if (alarm.fires()) {
+            LOG.warn(
+                    "{} alarm {}: {}. See {}",
+                    alarm.severity().word(),
+                    name,
+                    alarm.message(),
+                    alarm.page());
+        } else {
+            long millis = alarm.untilMillis() - alarm.sinceMillis();
+            LOG.info(
+                    "alarm {} has ended after {} s", name, TimeUnit.MILLISECONDS.toSeconds(millis));
+        }
+    }
+
+    void stop() {
+        thread.interrupt();
+    }
+}

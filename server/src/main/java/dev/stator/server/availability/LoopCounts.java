@@ -1,0 +1,117 @@
+package dev.stator.server.availability;
+
+import dev.stator.core.availability.Counts;
+import dev.stator.core.availability.Silence;
+import dev.stator.core.availability.Subject;
+import dev.stator.core.availability.SubjectCounts;
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.server.metrics.RequestMeter.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the requests of one event loop, which owns it. Counting takes no lock, and allocates only
+ * for the first request of a table. The loop hands its counts over at each tick. A tick that comes
+ * late shows that the loop was frozen.
+ */
+public final class LoopCounts {
+    public static final long TICK_MILLIS = 250;
+
+    /** A shorter pause shows in the latencies only. */
+    private static final long FROZEN_MILLIS_MIN = 1_500;
+
+    /** A table is forgotten once it has had no request between two sweeps. */
+    private static final long SWEEP_TICKS = TimeUnit.MINUTES.toMillis(5) / TICK_MILLIS;
+
+    private static final class Slot {
+        private final Subject subject;
+        private final Counts counts = new Counts();
+        private boolean isUsed;
+
+        Slot(Subject subject) {
+            this.subject = subject;
+        }
+    }
+
+    private final Slot service = new Slot(Subject.SERVICE);
+    private final Slot others = new Slot(Subject.Kind.TABLE.others());
+
+    /** The tables by account and name. */
+    private final Map<String, Map<String, Slot>> accounts = new HashMap<>();
+
+    private int tables;
+
+    /** The slots that have counts to hand over. */
+    private final List<Slot> counted = new ArrayList<>();
+
+    private long ticks;
+    private long tickMillis = Long.MAX_VALUE;
+
+    public void countForService(Access access, Outcome outcome, long nanos) {
+        count(service, access, outcome, nanos);
+    }
+
+    public void countForTable(
+            String account, String table, Access access, Outcome outcome, long nanos) {
+        Map<String, Slot> ofAccount = accounts.get(account);
+        Slot known = ofAccount == null ? null : ofAccount.get(table);
+        count(orNew(known, account, table), access, outcome, nanos);
+    }
+
+    private Slot orNew(@Nullable Slot known, String account, String table) {
+        if (known != null) {
+            return known;
+        }
+        if (tables >= SubjectCounts.SUBJECTS_MAX || table.length() > Subject.NAME_LENGTH_MAX) {
+            return others;
+        }
+        Slot slot = new Slot(Subject.table(account, table));
+        accounts.computeIfAbsent(account, _ -> new HashMap<>()).put(table, slot);
+        tables++;
+        return slot;
+    }
+
+    private void count(Slot slot, Access access, Outcome outcome, long nanos) {
+        if (slot.counts.requests() == 0) {
+            counted.add(slot);
+        }
+        slot.counts
+                .of(access)
+                .add(
+                        1,
+                        outcome == Outcome.FAILED ? 1 : 0,
+                        outcome == Outcome.THROTTLED ? 1 : 0,
+                        nanos);
+    }
+
+    /** Hands the counts over. The loop calls it every {@link #TICK_MILLIS}. */
+    public void tick(Measures measures, long nowMillis) {
+        if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
+            measures.add(new Silence(tickMillis, nowMillis, Silence.Cause.FROZEN));
+        }
+        tickMillis = nowMillis;
+        for (Slot slot : counted) {
+            measures.add(slot.subject, slot.counts, nowMillis);
+            slot.counts.clear();
+            slot.isUsed = true;
+        }
+        counted.clear();
+        if (++ticks % SWEEP_TICKS == 0) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        tables = 0;
+        for (Map<String, Slot> ofAccount : accounts.values()) {
+            ofAccount.values().removeIf(slot -> !slot.isUsed);
+            ofAccount.values().forEach(slot -> slot.isUsed = false);
+            tables += ofAccount.size();
+        }
+        accounts.values().removeIf(Map::isEmpty);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.stator.server.http;
+
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.BatchExecuteStatementRequest;
+import dev.stator.core.operations.api.ExecuteStatementRequest;
+import dev.stator.core.operations.api.ExecuteTransactionRequest;
+import dev.stator.core.operations.api.Operation;
+import dev.stator.core.operations.api.StatementText;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.server.availability.LoopCounts;
+import dev.stator.server.availability.Measures;
+import dev.stator.server.metrics.RequestMeter.Outcome;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How one request counts for availability. It is the base of {@link Exchange}, so that measuring
+ * allocates nothing. The event loop owns it.
+ */
+abstract class MeasuredRequest {
+    /** A client that hangs up after waiting this long has given up on the service. */
+    private static final long GIVEN_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final String SELECT = "SELECT";
+    private static final String TABLE_IN_ARN = ":table/";
+
+    private static final Set<Operation> OF_ITEMS =
+            EnumSet.range(Operation.PUT_ITEM, Operation.EXECUTE_TRANSACTION);
+    private static final Set<Operation> READS =
+            EnumSet.copyOf(
+                    Arrays.stream(Operation.values())
+                            .filter(each ->
+                                    each.wireName()
+                                            .matches(".*Get.*|(Describe|List|Query|Scan|Search).*"))
+                            .toList());
+
+    /** Null until the request is authenticated and parsed, and again once it is counted. */
+    private @Nullable ApiRequest request;
+
+    private String account = "";
+    private @Nullable String table;
+
+    /** The further tables of a batch or a transaction. */
+    private @Nullable Set<String> moreTables;
+
+    final void isFrom(String accountId, ApiRequest read) {
+        account = accountId;
+        request = read;
+    }
+
+    /** The router looks this table up for the request. */
+    final void uses(String tableName) {
+        if (table == null) {
+            table = tableName;
+        } else if (!table.equals(tableName)) {
+            if (moreTables == null) {
+                moreTables = new LinkedHashSet<>();
+            }
+            moreTables.add(tableName);
+        }
+    }
+
+    /** Keeps a name that is no table's out of the history. */
+    final void endsWith(ApiError error) {
+        if (error instanceof ApiError.ResourceNotFound) {
+            table = null;
+            moreTables = null;
+        }
+    }
+
+    /** Returns whether a client that has hung up after this time has seen a failure. */
+    static boolean wasGivenUp(long nanos) {
+        return nanos >= GIVEN_UP_NANOS;
+    }
+
+    /**
+     * A request that could not be authenticated or parsed counts only if the server is at fault.
+     */
+    final void measure(LoopCounts counts, Operation operation, Outcome outcome, long nanos) {
+        ApiRequest read = request;
+        request = null;
+        if ((read == null && outcome != Outcome.FAILED)
+                || operation.isForOperators()
+                || account.equals(Measures.UNCOUNTED_ACCOUNT)) {
+            return;
+        }
+        Access access = READS.contains(operation) || selects(read) ? Access.READ : Access.WRITE;
+        counts.countForService(access, outcome, nanos);
+        if (read == null || !OF_ITEMS.contains(operation)) {
+            return;
+        }
+        if (table == null && outcome == Outcome.FAILED) { // It was refused before any look-up.
+            read.tableNames().forEach(given -> uses(nameIn(given)));
+        }
+        if (table != null) {
+            counts.countForTable(account, table, access, outcome, nanos);
+        }
+        if (moreTables != null) {
+            moreTables.forEach(each -> counts.countForTable(account, each, access, outcome, nanos));
+        }
+    }
+
+    private static String nameIn(String nameOrArn) {
+        int at = nameOrArn.indexOf(TABLE_IN_ARN);
+        return at < 0 ? nameOrArn : nameOrArn.substring(at + TABLE_IN_ARN.length());
+    }
+
+    /** All statements of one request read, or all write, so the first one tells. */
+    private static boolean selects(@Nullable ApiRequest read) {
+        if (read instanceof ExecuteStatementRequest one) {
+            return selects(one.statement());
+        }
+        List<StatementText> all = List.of();
+        if (read instanceof BatchExecuteStatementRequest batch) {
+            all = batch.statements();
+        } else if (read instanceof ExecuteTransactionRequest transaction) {
+            all = transaction.transactStatements();
+        }
+        return !all.isEmpty() && selects(all.getFirst());
+    }
+
+    private static boolean selects(StatementText text) {
+        String statement = text.statement();
+        int at = 0;
+        while (at < statement.length() && Character.isWhitespace(statement.charAt(at))) {
+            at++;
+        }
+        return statement.regionMatches(true, at, SELECT, 0, SELECT.length());
+    }
+}

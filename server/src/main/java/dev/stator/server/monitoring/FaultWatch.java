@@ -1,0 +1,59 @@
+package dev.stator.server.monitoring;
+
+import dev.stator.core.alarms.AlarmKind;
+import dev.stator.core.alarms.Condition;
+import dev.stator.server.node.NodeRuntime;
+import dev.stator.server.node.NodeStatus;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Supplies the alarms of a process with the faults of its nodes. One thread calls it. */
+public final class FaultWatch implements Supplier<List<Condition>> {
+    /** Reading the state of all replicas takes the time of the shards, so it is done seldom. */
+    private static final long READ_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final HealthWatch health;
+    private final Consumer<MetricSnapshots.Builder> others;
+    private long nextReadNanos = System.nanoTime();
+    private List<Condition> ofMetrics = List.of();
+
+    /**
+     * @param others adds the metrics of scrub, archive and certificates
+     */
+    public FaultWatch(HealthWatch health, Consumer<MetricSnapshots.Builder> others) {
+        this.health = health;
+        this.others = others;
+    }
+
+    @Override
+    public List<Condition> get() {
+        if (System.nanoTime() - nextReadNanos >= 0) {
+            read();
+            nextReadNanos = System.nanoTime() + READ_EVERY_NANOS;
+        }
+        List<Condition> all = new ArrayList<>(health.conditions());
+        for (String node : health.unheard()) {
+            all.add(new Condition(AlarmKind.NODE_UNHEARD, node, "the node is down or cut off"));
+        }
+        all.addAll(ofMetrics);
+        return all;
+    }
+
+    /** While a running node does not give its state, the last conditions still hold. */
+    private void read() {
+        List<NodeRuntime> running = health.nodes().stream().filter(NodeRuntime::isRunning).toList();
+        List<NodeStatus> told = running.stream().flatMap(node -> node.status().stream()).toList();
+        if (told.size() == running.size()) {
+            MetricSnapshots.Builder all = MetricSnapshots.builder();
+            ProcessMetrics.addReplicas(all, told);
+            MemberMetrics.addTo(all, told, health.hearing());
+            HealthMetrics.addTo(all, told, health);
+            others.accept(all);
+            ofMetrics = MetricAlarms.of(all.build());
+        }
+    }
+}

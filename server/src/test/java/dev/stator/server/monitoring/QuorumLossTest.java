@@ -1,0 +1,29 @@
+package dev.stator.server.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class QuorumLossTest {
+    @Test
+    void aLossIsAConditionWhileItLastsAndItsEndIsToldOnce() {
+        QuorumLoss loss = new QuorumLoss("the control plane");
+        assertThat(loss.held(0)).isEmpty();
+        for (int second = 10; second < 100; second += 5) {
+            loss.lost(
+                    "at " + second,
+                    List.of(second < 50 ? "c" : "b"),
+                    TimeUnit.SECONDS.toNanos(second));
+        }
+        assertThat(loss.condition().orElseThrow().message())
+                .startsWith("no quorum: at 95.")
+                .contains("'stator recover'");
+        assertThat(loss.held(TimeUnit.SECONDS.toNanos(100)))
+                .contains(
+                        "has a quorum of the control plane again, after 90 s without; it did not hear b, c");
+        assertThat(loss.condition()).isEmpty();
+        assertThat(loss.held(TimeUnit.SECONDS.toNanos(101))).isEmpty();
+    }
+}

@@ -1,0 +1,176 @@
+package dev.stator.tools.cli;
+
+import dev.stator.tools.report.AvailabilityTable;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code stator admin availability}. */
+final class AvailabilityQuestion extends Question {
+    private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,3})([smhd])");
+    private static final int PERIOD_SECONDS = 300;
+    private static final int DAY_SECONDS = 86_400;
+
+    /** What the subjects of each measure are. */
+    private static final Map<String, String> SUBJECTS =
+            Map.of(
+                    "server", "account and table",
+                    "canary", "canary and target",
+                    "application", "account and application");
+
+    private final PositionalParamSpec name =
+            PositionalParamSpec.builder()
+                    .type(String.class)
+                    .arity("0..1")
+                    .paramLabel("NAME")
+                    .description(
+                            "Only this table, or this application, or this target of canaries.")
+                    .build();
+    private final OptionSpec since =
+            option("--since", "TIME", AvailabilityQuestion::moment)
+                    .defaultValue("1h")
+                    .description(
+                            "So long ago, as 90m, 12h or 30d, or a time such as 2026-12-24T18:30:00Z. Default: 1h.")
+                    .build();
+    private final OptionSpec until =
+            option("--until", "TIME", AvailabilityQuestion::moment)
+                    .description("The end, in the same forms. Default: now.")
+                    .build();
+    private final OptionSpec step =
+            option("--step", "DURATION", AvailabilityQuestion::seconds)
+                    .description(
+                            "The time of a row: a multiple of 5m, or from 1s within the last two hours. Default: 5m for up to a day.")
+                    .build();
+    private final OptionSpec measure =
+            option("--measure", "WHO", AvailabilityQuestion::checkedMeasure)
+                    .defaultValue("server")
+                    .description(
+                            "Who has measured: server, canary or application. Default: server.")
+                    .build();
+    private final OptionSpec account =
+            option("--account", "ID", text -> text)
+                    .description("Only those of this account.")
+                    .build();
+    private final OptionSpec node =
+            option("--node", "NODE", text -> text)
+                    .description("Only what this node has recorded.")
+                    .build();
+    private final OptionSpec top =
+            OptionSpec.builder("--top")
+                    .type(int.class)
+                    .paramLabel("N")
+                    .defaultValue("20")
+                    .description(
+                            "List so many tables, those with most failures first. Default: 20.")
+                    .build();
+
+    AvailabilityQuestion(Terminal terminal) {
+        super(
+                terminal,
+                "availability",
+                "Shows how many requests succeeded, and when nodes gave no answer. It needs no quorum.");
+        spec().addPositional(name)
+                .addOption(since)
+                .addOption(until)
+                .addOption(step)
+                .addOption(measure)
+                .addOption(account)
+                .addOption(node)
+                .addOption(top);
+    }
+
+    private static OptionSpec.Builder option(String flag, String label, Function<String, ?> parse) {
+        return OptionSpec.builder(flag)
+                .type(Object.class)
+                .paramLabel(label)
+                .converters(parse::apply);
+    }
+
+    private static String checkedMeasure(String text) {
+        if (!SUBJECTS.containsKey(text)) {
+            throw new TypeConversionException(
+                    "'" + text + "' is not one of server, canary, application");
+        }
+        return text;
+    }
+
+    private static long seconds(String text) {
+        Matcher form = DURATION.matcher(text);
+        if (!form.matches()) {
+            throw new TypeConversionException(
+                    "'" + text + "' is not a duration such as 10s, 5m, 1h or 30d");
+        }
+        int unit =
+                switch (form.group(2)) {
+                    case "s" -> 1;
+                    case "m" -> 60;
+                    case "h" -> 3_600;
+                    default -> DAY_SECONDS;
+                };
+        return Long.parseLong(form.group(1)) * unit;
+    }
+
+    /** Returns seconds since 1970. */
+    private static long moment(String text) {
+        if (DURATION.matcher(text).matches()) {
+            return Math.max(0, Instant.now().getEpochSecond() - seconds(text));
+        }
+        try {
+            return Math.max(0, OffsetDateTime.parse(text).toEpochSecond());
+        } catch (DateTimeException e) {
+            throw new TypeConversionException(
+                    "'"
+                            + text
+                            + "' is neither a duration such as 90m, 12h or 30d, nor a time such as 2026-12-24T18:30:00Z");
+        }
+    }
+
+    @Override
+    String operation() {
+        return "DescribeAvailability";
+    }
+
+    @Override
+    String body() {
+        StringJoiner members = new StringJoiner(",", "{", "}");
+        long from = since.<Long>getValue();
+        long to = Instant.now().getEpochSecond();
+        members.add("\"From\":" + from);
+        if (until.getValue() instanceof Long given) {
+            to = given;
+            members.add("\"To\":" + to);
+        }
+        if (step.getValue() instanceof Long seconds) {
+            members.add("\"StepSeconds\":" + seconds);
+        } else if (to - from <= DAY_SECONDS + PERIOD_SECONDS) {
+            members.add("\"StepSeconds\":" + PERIOD_SECONDS);
+        }
+        members.add("\"Subjects\":" + top.<Integer>getValue());
+        addText(members, "Measure", measure.<String>getValue().toUpperCase(Locale.ROOT));
+        addText(members, "Name", name.getValue());
+        addText(members, "Account", account.getValue());
+        addText(members, "Node", node.getValue());
+        return members.toString();
+    }
+
+    private static void addText(StringJoiner members, String member, @Nullable String text) {
+        if (text != null) {
+            members.add(AdminClient.quoted(member) + ":" + AdminClient.quoted(text));
+        }
+    }
+
+    @Override
+    String forPeople(String answer) {
+        return AvailabilityTable.of(answer, SUBJECTS.getOrDefault(measure.<String>getValue(), ""));
+    }
+}
