@@ -233,6 +233,7 @@ class AccountsTest {
                     ConfigureThrottling | {}                       | "Mode":"off"
                     DescribeAvailability | {}                      | "Points":[
                     ListAlarms     | {}                            | "Alarms":[
+                    DescribeCapacity | {}                          | "Resources":[
                     ListEvents     | {}                            | "Events":[
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'

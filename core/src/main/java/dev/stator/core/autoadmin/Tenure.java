@@ -178,6 +178,7 @@ final class Tenure {
         switch (request) {
             case AdminRequest.DescribeTable describe -> tables.describe(describe, reply);
             case AdminRequest.DescribePolicy describe -> tables.describe(describe, reply);
+            case AdminRequest.ListInsights list -> tables.list(list, reply);
             case AdminRequest.ListTables list -> tables.list(list, reply);
             case AdminRequest.CreateTable create -> tables.create(create, reply);
             case AdminRequest.UpdateTable update -> tables.update(update, reply);

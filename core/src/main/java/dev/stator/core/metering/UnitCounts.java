@@ -1,8 +1,11 @@
 package dev.stator.core.metering;
 
+import dev.stator.core.wire.Consumption;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.error.ThrottlingReason.Limit;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalDouble;
 
 /** The units that one resource has consumed, was refused, and has left for bursts. */
@@ -18,7 +21,10 @@ public final class UnitCounts {
     /** Not a number where admission has told nothing. */
     private final double[] burst = new double[ACCESSES];
 
-    public UnitCounts() {
+    /** Units a second; zero on demand. */
+    private final long[] provisioned = new long[ACCESSES];
+
+    UnitCounts() {
         Arrays.fill(burst, Double.NaN);
     }
 
@@ -35,10 +41,46 @@ public final class UnitCounts {
         burst[access.ordinal()] = Math.max(0, units);
     }
 
-    /** Adds later counts. Their bursts replace the earlier ones. */
-    public void add(UnitCounts later) {
+    void noteProvision(Access access, long unitsPerSecond) {
+        provisioned[access.ordinal()] = unitsPerSecond;
+    }
+
+    Consumption.Units told(Access access) {
+        List<Consumption.Throttles> throttles = new ArrayList<>();
+        for (Limit limit : Limit.values()) {
+            if (throttledCalls(access, limit) > 0) {
+                throttles.add(
+                        new Consumption.Throttles(
+                                limit,
+                                throttledCalls(access, limit),
+                                throttledUnits(access, limit)));
+            }
+        }
+        return new Consumption.Units(
+                consumed(access),
+                provisioned[access.ordinal()],
+                burst(access).orElse(-1),
+                throttles);
+    }
+
+    /** Takes what another process has {@linkplain #told told}. */
+    void take(Access access, Consumption.Units told) {
+        consume(access, told.consumed());
+        noteProvision(access, told.provisioned());
+        if (told.burst() >= 0) {
+            noteBurst(access, told.burst());
+        }
+        for (Consumption.Throttles throttles : told.throttles()) {
+            throttledUnits[place(access, throttles.limit())] += throttles.units();
+            throttledCalls[place(access, throttles.limit())] += throttles.calls();
+        }
+    }
+
+    /** Adds later counts. Their bursts and provisions replace the earlier ones. */
+    void add(UnitCounts later) {
         for (int i = 0; i < ACCESSES; i++) {
             consumed[i] += later.consumed[i];
+            provisioned[i] = later.provisioned[i];
             burst[i] = Double.isNaN(later.burst[i]) ? burst[i] : later.burst[i];
         }
         for (int i = 0; i < throttledCalls.length; i++) {

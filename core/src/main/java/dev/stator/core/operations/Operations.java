@@ -13,7 +13,9 @@ import dev.stator.core.operations.api.DeleteResourcePolicyRequest;
 import dev.stator.core.operations.api.DeleteTableRequest;
 import dev.stator.core.operations.api.DescribeArchiveRequest;
 import dev.stator.core.operations.api.DescribeAvailabilityRequest;
+import dev.stator.core.operations.api.DescribeCapacityRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
+import dev.stator.core.operations.api.DescribeContributorInsightsRequest;
 import dev.stator.core.operations.api.DescribeEndpointsRequest;
 import dev.stator.core.operations.api.DescribeLimitsRequest;
 import dev.stator.core.operations.api.DescribeStreamRequest;
@@ -30,6 +32,7 @@ import dev.stator.core.operations.api.GetResourcePolicyRequest;
 import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.ImportTableRequest;
 import dev.stator.core.operations.api.ListAlarmsRequest;
+import dev.stator.core.operations.api.ListContributorInsightsRequest;
 import dev.stator.core.operations.api.ListEventsRequest;
 import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.ListJobsRequest;
@@ -55,6 +58,7 @@ import dev.stator.core.operations.api.TransactWriteItemsRequest;
 import dev.stator.core.operations.api.UnbuiltRequest;
 import dev.stator.core.operations.api.UntagResourceRequest;
 import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.core.operations.api.UpdateContributorInsightsRequest;
 import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
@@ -71,6 +75,7 @@ import dev.stator.core.operations.items.GetItemOperation;
 import dev.stator.core.operations.items.PutItemOperation;
 import dev.stator.core.operations.items.UpdateItemOperation;
 import dev.stator.core.operations.nodes.ConfigureThrottlingOperation;
+import dev.stator.core.operations.nodes.DescribeCapacityOperation;
 import dev.stator.core.operations.nodes.NodeOperations;
 import dev.stator.core.operations.nodes.WatchOperations;
 import dev.stator.core.operations.queries.QueryOperation;
@@ -90,6 +95,7 @@ import dev.stator.core.operations.tables.DescribeLimitsOperation;
 import dev.stator.core.operations.tables.DescribeTableOperation;
 import dev.stator.core.operations.tables.DescribeTimeToLiveOperation;
 import dev.stator.core.operations.tables.GetResourcePolicyOperation;
+import dev.stator.core.operations.tables.InsightsOperations;
 import dev.stator.core.operations.tables.ListTablesOperation;
 import dev.stator.core.operations.tables.ListTagsOfResourceOperation;
 import dev.stator.core.operations.tables.PutResourcePolicyOperation;
@@ -161,6 +167,13 @@ public final class Operations {
             case DescribeLimitsRequest describe -> DescribeLimitsOperation.start(context);
             case DescribeEndpointsRequest describe ->
                     DescribeEndpointsOperation.start(describe, context);
+            case DescribeCapacityRequest describe ->
+                    DescribeCapacityOperation.start(describe, context);
+            case DescribeContributorInsightsRequest describe ->
+                    InsightsOperations.describe(describe, context);
+            case ListContributorInsightsRequest list -> InsightsOperations.list(list, context);
+            case UpdateContributorInsightsRequest update ->
+                    InsightsOperations.update(update, context);
             case DescribeTimeToLiveRequest describe ->
                     DescribeTimeToLiveOperation.start(describe, context);
             case UpdateTimeToLiveRequest update -> UpdateTimeToLiveOperation.start(update, context);

@@ -43,9 +43,6 @@ final class UnbuiltOperations {
                             new ApiError.GlobalTableNotFound(
                                     "Global table with name: '" + resource + "' does not exist."));
             case CREATE_GLOBAL_TABLE -> throw oldGlobalTables();
-            case LIST_CONTRIBUTOR_INSIGHTS -> listContributorInsights();
-            case DESCRIBE_CONTRIBUTOR_INSIGHTS, UPDATE_CONTRIBUTOR_INSIGHTS ->
-                    contributorInsights();
             case DESCRIBE_KINESIS_STREAMING_DESTINATION ->
                     ofTable(table -> answer(Optional.of(table.name())));
             case ENABLE_KINESIS_STREAMING_DESTINATION -> ofTable(this::refuse);
@@ -71,7 +68,7 @@ final class UnbuiltOperations {
     }
 
     private void answer(Optional<String> tableName) {
-        context.answer(new UnbuiltResponse(request.operation(), tableName, request.indexName()));
+        context.answer(new UnbuiltResponse(request.operation(), tableName));
     }
 
     private void fail(ApiError error) {
@@ -94,33 +91,6 @@ final class UnbuiltOperations {
     private void ofTable(String given, Consumer<TableDescriptor> then) {
         String name = ControlPlane.tableName(context, given);
         ControlPlane.call(context, new AdminRequest.DescribeTable(context.accountId(), name), then);
-    }
-
-    private void listContributorInsights() {
-        if (request.tableName().isPresent()) {
-            ofTable(table -> answer(Optional.empty()));
-        } else {
-            answer(Optional.empty());
-        }
-    }
-
-    private void contributorInsights() {
-        ofTable(table -> {
-            Optional<String> index = request.indexName();
-            if (index.isPresent() && table.schema().index(index.get()).isEmpty()) {
-                fail(
-                        new ApiError.ResourceNotFound(
-                                Messages.RESOURCE_NOT_FOUND
-                                        + ": Index: "
-                                        + index.get()
-                                        + " not found for table: "
-                                        + table.name()));
-            } else if (request.enables()) {
-                fail(unsupported());
-            } else {
-                answer(Optional.of(table.name()));
-            }
-        });
     }
 
     private ApiError notGlobal() {

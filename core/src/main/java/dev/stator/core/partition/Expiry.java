@@ -384,11 +384,7 @@ final class Expiry {
                     writes.submit(
                             new Deletion(
                                     new PartitionRequest.Expire(expiry.key(), expiry.seconds()),
-                                    response ->
-                                            done(
-                                                    1,
-                                                    response
-                                                            instanceof PartitionResponse.Written)));
+                                    this::answered));
                 } else {
                     splitOff.add(expiry);
                 }
@@ -396,6 +392,14 @@ final class Expiry {
             if (!splitOff.isEmpty()) {
                 forget(splitOff);
             }
+        }
+
+        private void answered(PartitionResponse response) {
+            if (response instanceof PartitionResponse.Written written
+                    && written.beforeSizeBytes() > 0) {
+                host.itemExpired();
+            }
+            done(1, response instanceof PartitionResponse.Written);
         }
 
         private void forget(List<Command.Expiry> gone) {

@@ -164,6 +164,9 @@ public interface PartitionHost {
      */
     void evaluationFailed(Throwable cause);
 
+    /** This leader has deleted an item whose time to live had passed. */
+    default void itemExpired() {}
+
     /** Takes values of a scan one after the other. */
     interface Collector {
         /**

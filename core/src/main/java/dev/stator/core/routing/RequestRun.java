@@ -31,8 +31,10 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,11 @@ final class RequestRun implements OperationContext {
 
     private final List<Runnable> heldBack = new ArrayList<>(0);
     private boolean mayHaveWritten;
+
+    /** The first table that was found for the request; most requests have no other one. */
+    private @Nullable TableDescriptor firstTable;
+
+    private List<TableDescriptor> moreTables = List.of();
 
     /** A table was used of which no MemDS node could say whether it is still there. */
     private boolean restsOnDoubt;
@@ -140,6 +147,9 @@ final class RequestRun implements OperationContext {
         Answer<Optional<TableDescriptor>> answer =
                 new Answer<>(found -> {
                     restsOnDoubt |= found.isPresent() && !core.directory().isSureOf(found.get());
+                    if (found.isPresent()) {
+                        noteTable(found.get());
+                    }
                     then.accept(found);
                 });
         Runnable failed =
@@ -147,6 +157,15 @@ final class RequestRun implements OperationContext {
         TableSearch search = new TableSearch(core, accountId(), tableName, answer, failed);
         if (ask(search, answer)) {
             search.start();
+        }
+    }
+
+    private void noteTable(TableDescriptor table) {
+        if (firstTable == null) {
+            firstTable = table;
+        } else if (!firstTable.id().equals(table.id())
+                && moreTables.stream().noneMatch(known -> known.id().equals(table.id()))) {
+            moreTables = Stream.concat(moreTables.stream(), Stream.of(table)).toList();
         }
     }
 
@@ -324,6 +343,11 @@ final class RequestRun implements OperationContext {
     @Override
     public void answer(ApiResponse response) {
         if (end()) {
+            long nanos = core.nowNanos() - arrival.times().arrivedNanos();
+            for (int i = 0; i < tableCount(); i++) {
+                RequestMetering.answered(
+                        core.meter(), table(i), arrival.request(), response, nanos);
+            }
             arrival.requester().answer(response);
         }
     }
@@ -331,8 +355,19 @@ final class RequestRun implements OperationContext {
     @Override
     public void fail(ApiError error) {
         if (end()) {
+            for (int i = 0; i < tableCount(); i++) {
+                RequestMetering.failed(core.meter(), table(i), arrival.request(), error);
+            }
             arrival.requester().fail(error);
         }
+    }
+
+    private int tableCount() {
+        return firstTable == null ? 0 : 1 + moreTables.size();
+    }
+
+    private TableDescriptor table(int number) {
+        return number == 0 ? Objects.requireNonNull(firstTable) : moreTables.get(number - 1);
     }
 
     private boolean end() {

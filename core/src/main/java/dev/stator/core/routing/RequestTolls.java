@@ -2,6 +2,7 @@ package dev.stator.core.routing;
 
 import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.metering.Charge;
+import dev.stator.core.metering.Meter;
 import dev.stator.core.metering.PageCharge;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
@@ -76,7 +77,7 @@ final class RequestTolls {
 
         /**
          * @param owner the table, or the global index that is read
-         * @param key of the item, or where the range begins
+         * @param key of the item, or what {@link Meter#keyOf} gives for a range
          */
         Call(TableDescriptor table, TableId owner, PlacementKey key, PartitionRequest<?> request) {
             this.table = table;
@@ -90,7 +91,7 @@ final class RequestTolls {
                 TableId owner,
                 PartitionRequest.Range range,
                 PageCharge before) {
-            this(table, owner, range.range().from(), range);
+            this(table, owner, Meter.keyOf(table, owner, range.range()), range);
             this.before = before;
         }
 
@@ -134,6 +135,9 @@ final class RequestTolls {
                             ? before.increaseBy(page)
                             : Charge.of(request, response);
             core.meter().consumed(table, owner, key, charge);
+            if (request instanceof PartitionRequest.Write write) {
+                countWrite(write, response);
+            }
             if (toll != null && charge.isFree()) {
                 toll.refund();
             } else if (toll != null) {
@@ -141,6 +145,16 @@ final class RequestTolls {
                 toll.settle();
             }
             return null;
+        }
+
+        private void countWrite(PartitionRequest.Write write, PartitionResponse response) {
+            if (response instanceof PartitionResponse.Written written) {
+                core.meter().wroteIndexes(table, write.change(), written);
+            } else if (response instanceof PartitionResponse.ConditionFailed) {
+                core.meter().failedCondition(table);
+            } else if (response instanceof PartitionResponse.Conflict) {
+                core.meter().conflict(table);
+            }
         }
 
         /** Counts the call as one that the partition would have throttled. */

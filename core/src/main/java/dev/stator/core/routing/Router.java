@@ -1,6 +1,7 @@
 package dev.stator.core.routing;
 
 import dev.stator.core.jobs.LoadPort;
+import dev.stator.core.metering.Reading;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
@@ -300,6 +301,11 @@ public final class Router {
      */
     public void flush() {
         core.flush(sender);
+    }
+
+    /** Returns what the router has counted since the last call. */
+    public List<Reading> collectReadings() {
+        return core.meter().collect();
     }
 
     /** Requests that are not answered yet. */

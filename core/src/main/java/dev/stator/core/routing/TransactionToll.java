@@ -7,6 +7,7 @@ import dev.stator.core.transactions.TransactionPort.Reply;
 import dev.stator.core.transactions.WriteOutcome;
 import dev.stator.core.transactions.WriteOutcome.Answer;
 import dev.stator.core.transactions.WriteTransaction;
+import dev.stator.core.wire.PartitionRequest.Change;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.model.capacity.ReadKind;
@@ -17,6 +18,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +37,16 @@ final class TransactionToll {
         private final TableDescriptor table;
         private final PlacementKey key;
         private final Charge least;
+
+        /** Empty for a read and for a condition check. */
+        private final Optional<Change> change;
+
         private Charge charge = Charge.FREE;
+        private @Nullable PartitionResponse lastAnswer;
         private @Nullable ApiError throttled;
 
-        Action(TableDescriptor table, PlacementKey key, Charge least) {
+        Action(TableDescriptor table, PlacementKey key, Charge least, Optional<Change> change) {
+            this.change = change;
             this.table = table;
             this.key = key;
             this.least = least;
@@ -62,7 +70,7 @@ final class TransactionToll {
         TransactionToll toll = new TransactionToll(core, tolls);
         for (WriteTransaction.Write write : transaction.writes()) {
             Charge least = Charge.leastOfPrepare(write.change());
-            toll.add(new Action(write.table(), write.key(), least), write.change().isPresent());
+            toll.add(new Action(write.table(), write.key(), least, write.change()));
         }
         return toll;
     }
@@ -71,14 +79,14 @@ final class TransactionToll {
         TransactionToll toll = new TransactionToll(core, tolls);
         Charge least = Charge.ofRead(0, ReadKind.TRANSACTIONAL);
         for (ReadTransaction.Read read : transaction.reads()) {
-            toll.add(new Action(read.table(), read.key(), least), false);
+            toll.add(new Action(read.table(), read.key(), least, Optional.empty()));
         }
         return toll;
     }
 
-    private void add(Action action, boolean changesItem) {
+    private void add(Action action) {
         actions.put(new Spot(action.table.id(), action.key), action);
-        toll.add(action.table, action.table.id(), action.least, changesItem);
+        toll.add(action.table, action.table.id(), action.least, action.change.isPresent());
     }
 
     /**
@@ -158,6 +166,7 @@ final class TransactionToll {
         if (action == null || !(reply instanceof Reply.Served(var response))) {
             return;
         }
+        action.lastAnswer = response;
         action.charge =
                 response instanceof PartitionResponse.GotVersion got
                         ? Charge.ofRead(got.sizeBytes(), ReadKind.TRANSACTIONAL)
@@ -173,14 +182,35 @@ final class TransactionToll {
                 action.charge = Charge.ofRepeat(of.beforeBytes(), of.afterBytes());
             }
         }
+        if (outcome instanceof WriteOutcome.Canceled(var answers)) {
+            countReasons(answers);
+        }
         settle();
         return outcome;
     }
 
     /** Settles the toll, and returns the outcome for the operation. */
     ReadOutcome ended(ReadOutcome outcome) {
+        if (outcome instanceof ReadOutcome.Canceled(var conflicts)) {
+            countReasons(
+                    conflicts.stream()
+                            .<Answer>map(met -> met ? new Answer.Conflict() : new Answer.Fine())
+                            .toList());
+        }
         settle();
         return outcome;
+    }
+
+    private void countReasons(List<Answer> answers) {
+        Iterator<Answer> next = answers.iterator();
+        for (Action action : actions.values()) {
+            Answer answer = next.next();
+            if (answer instanceof Answer.ConditionFailed) {
+                core.meter().failedCondition(action.table);
+            } else if (answer instanceof Answer.Conflict) {
+                core.meter().conflict(action.table);
+            }
+        }
     }
 
     private void settle() {
@@ -190,6 +220,10 @@ final class TransactionToll {
                 isFree = false;
                 core.meter().consumed(action.table, action.table.id(), action.key, action.charge);
                 toll.charge(action.table, action.table.id(), action.charge);
+            }
+            if (action.change.isPresent()
+                    && action.lastAnswer instanceof PartitionResponse.Written written) {
+                core.meter().wroteIndexes(action.table, action.change.get(), written);
             }
         }
         if (isFree) {

@@ -119,6 +119,7 @@ final class AdminCodec {
             case AdminRequest.AboutTransfers about -> TransferCodec.write(writer, about);
             case AdminRequest.AboutBackups about -> BackupCodec.write(writer, about);
             case AdminRequest.AboutJobs about -> RecoveryCodec.write(writer, about);
+            case AdminRequest.ListInsights list -> ConsumptionCodec.write(writer, list);
             case AdminRequest.AboutThrottling about -> ThrottlingCodec.write(writer, about);
             case AdminRequest.AboutStreamResource about -> write(writer, about);
             case AdminRequest.ListTables(var accountId, var startAfter, int limit) -> {
@@ -241,6 +242,7 @@ final class AdminCodec {
             case TransferCodec.START -> TransferCodec.readStart(reader);
             case TransferCodec.LIST -> TransferCodec.readList(reader);
             case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readRequest(reader);
+            case ConsumptionCodec.INSIGHTS -> ConsumptionCodec.readList(reader);
             case BackupCodec.REQUEST -> BackupCodec.readRequest(reader);
             default ->
                     RecoveryCodec.isRequest(kind)
@@ -283,6 +285,7 @@ final class AdminCodec {
             case AdminResponse.Transfers transfers -> TransferCodec.write(writer, transfers);
             case AdminResponse.Backups backups -> BackupCodec.write(writer, backups);
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
+            case AdminResponse.InsightsList list -> ConsumptionCodec.write(writer, list);
             case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
             case AdminResponse.Archive(var archive) -> writeArchive(writer, archive);
             case AdminResponse.OfWatch told -> WatchCodec.write(writer, told);
@@ -354,6 +357,7 @@ final class AdminCodec {
             case TransferCodec.TRANSFERS -> TransferCodec.readTransfers(reader);
             case BackupCodec.BACKUPS -> BackupCodec.readBackups(reader);
             case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
+            case ConsumptionCodec.INSIGHTS -> ConsumptionCodec.readInsights(reader);
             case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readResponse(reader);
             case FAILED -> new AdminResponse.Failed(ErrorCodec.read(reader));
             case NOT_LEADER ->

@@ -7,6 +7,7 @@ import dev.stator.core.transfer.TransferSpec;
 import dev.stator.model.Bytes;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.BillingMode;
+import dev.stator.model.table.Insights;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.model.table.ScalarType;
 import dev.stator.model.table.SecondaryIndex;
@@ -115,6 +116,15 @@ public sealed interface AdminMessage extends Message {
 
         /** Asks a node for the numbers of its replicas. */
         record CountReplicas() implements ToEachNode {}
+
+        /**
+         * Asks a node what the routers of its process have counted lately.
+         *
+         * @param seconds how far back
+         */
+        record DescribeConsumption(
+                Optional<String> accountId, Optional<String> tableName, int seconds)
+                implements ToEachNode {}
 
         /** Asks a node for its replicas of these groups. */
         record DescribeReplicas(List<GroupId> groups) implements ToEachNode {
@@ -255,6 +265,15 @@ public sealed interface AdminMessage extends Message {
 
         record CancelJob(long id) implements AboutJobs {}
 
+        /**
+         * Asks where an account has enabled Contributor Insights.
+         *
+         * @param after the {@link InsightsSummary#position} of the last entry that is known, or
+         *     empty
+         */
+        record ListInsights(String accountId, String after, int limit)
+                implements AdminRequest, ReadOnly {}
+
         /** Answered by {@link AdminResponse.ThrottlingInForce}. */
         sealed interface AboutThrottling extends AdminRequest {}
 
@@ -358,6 +377,14 @@ public sealed interface AdminMessage extends Message {
          * @param attributeName that holds the time
          */
         record ExpirySetting(boolean enabled, String attributeName) implements TableChange {}
+
+        /**
+         * Enables Contributor Insights, or disables it if there is no mode.
+         *
+         * @param indexName of a global index, or {@link Insights#OF_TABLE}
+         */
+        record InsightsSetting(String indexName, Optional<Insights.Mode> mode)
+                implements TableChange {}
 
         /**
          * Another key for the encryption at rest.
@@ -548,6 +575,26 @@ public sealed interface AdminMessage extends Message {
 
         /** The node belongs to the cluster, which has these. */
         record NodeAdded(NodeList nodes) implements OfNodes {}
+
+        /**
+         * What the routers of one process have counted.
+         *
+         * @param process tells processes apart, since the nodes of one process give the same answer
+         * @param millis the time that the counts cover
+         */
+        record Consumed(long process, int millis, List<Consumption> resources) implements OfNodes {
+            public Consumed {
+                resources = List.copyOf(resources);
+            }
+        }
+
+        /** In the order of their positions. */
+        record InsightsList(List<InsightsSummary> summaries, boolean more)
+                implements AdminResponse {
+            public InsightsList {
+                summaries = List.copyOf(summaries);
+            }
+        }
 
         record Failed(ApiError error) implements AdminResponse {}
 

@@ -142,6 +142,10 @@ public final class FeatureLevel {
             new ApiError.Validation(
                     "Throttling is not available before all nodes of the cluster run a version of Stator that has it");
 
+    public static final ApiError NO_INSIGHTS_YET =
+            new ApiError.Validation(
+                    "Contributor Insights and hot keys are not available before all nodes of the cluster run a version of Stator that has them");
+
     public static final ApiError NO_REPLACEMENT_YET =
             new ApiError.Validation(
                     "Nodes cannot be replaced before all nodes of the cluster run a version of Stator"
@@ -204,6 +208,11 @@ public final class FeatureLevel {
         return switch (request) {
             case AdminRequest.ListStreams _ -> new AdminResponse.StreamNames(List.of(), false);
             case AdminRequest.DescribeStreamShards _ -> WHOLE_STREAMS_ONLY;
+            case AdminRequest.ListInsights _ -> new AdminResponse.InsightsList(List.of(), false);
+            case AdminRequest.DescribeConsumption _ -> new AdminResponse.Failed(NO_INSIGHTS_YET);
+            case AdminRequest.UpdateTable update
+                    when update.change() instanceof TableChange.InsightsSetting ->
+                    new AdminResponse.Failed(NO_INSIGHTS_YET);
             case AdminRequest.DescribeStream _ ->
                     new AdminResponse.Failed(
                             new ApiError.ResourceNotFound(

@@ -246,6 +246,8 @@ final class MessageLevels {
                     FeatureLevel.RESTORES;
             case AdminRequest.DescribeThrottling _, AdminRequest.ChangeThrottling _ ->
                     FeatureLevel.THROTTLING;
+            case AdminRequest.DescribeConsumption _, AdminRequest.ListInsights _ ->
+                    FeatureLevel.THROTTLING;
             case AdminRequest.ListPartitions _ -> SPLITS;
             case AdminRequest.DescribeStreamShards _ -> PARTITIONS_APART;
             case AdminRequest.ListStreamTags _,
@@ -275,6 +277,7 @@ final class MessageLevels {
                     TableChange.DropIndex _,
                     TableChange.Tags _ ->
                     FIRST;
+            case TableChange.InsightsSetting _ -> FeatureLevel.THROTTLING;
             case TableChange.IndexAndMore both -> Math.max(of(both.index()), of(both.more()));
             case TableChange.StreamSetting _, TableChange.ExpirySetting _ -> STREAMS;
         };
@@ -289,6 +292,7 @@ final class MessageLevels {
                     AdminResponse.NotLeader _ ->
                     FIRST;
             case AdminResponse.Stream _, AdminResponse.StreamNames _ -> STREAMS;
+            case AdminResponse.Consumed _, AdminResponse.InsightsList _ -> FeatureLevel.THROTTLING;
             case AdminResponse.Nodes _ -> MEMBERS_CHANGE;
             case AdminResponse.NodeAdded _, AdminResponse.Groups _, AdminResponse.Events _ ->
                     NODES_JOIN;

@@ -45,6 +45,7 @@ final class NodeAdminCodec {
                 writer.writeVarint(after);
             }
             case AdminRequest.ToEachWatch question -> WatchCodec.write(writer, question);
+            case AdminRequest.DescribeConsumption asked -> ConsumptionCodec.write(writer, asked);
             case AdminRequest.ListEvents _ -> writer.writeByte(LIST_EVENTS);
             case AdminRequest.CountReplicas _ -> writer.writeByte(COUNT_REPLICAS);
             case AdminRequest.DescribeScrubs(var groups, var order) -> {
@@ -87,6 +88,7 @@ final class NodeAdminCodec {
                     new AdminRequest.ListGroups(reader.readVarint(), reader.readVarint32());
             case LIST_PARTITIONS -> new AdminRequest.ListPartitions(reader.readVarint());
             case WatchCodec.HISTORY, WatchCodec.ALARMS -> WatchCodec.readRequest(kind, reader);
+            case ConsumptionCodec.CONSUMPTION -> ConsumptionCodec.readDescribe(reader);
             case LIST_EVENTS -> new AdminRequest.ListEvents();
             case DRAIN_NODE ->
                     new AdminRequest.DrainNode(reader.readString(), reader.readBoolean());
@@ -123,6 +125,7 @@ final class NodeAdminCodec {
                 Fields.writeList(writer, events, NodeFields::write);
             }
             case AdminResponse.ReplicaCounts counts -> writeCounts(writer, counts);
+            case AdminResponse.Consumed consumed -> ConsumptionCodec.write(writer, consumed);
             case AdminResponse.Scrubs scrubs -> writeScrubs(writer, scrubs);
             case AdminResponse.Replicas(var replicas) -> writeReplicas(writer, replicas);
             case AdminResponse.NodeAdded(var nodes) -> {
@@ -188,6 +191,7 @@ final class NodeAdminCodec {
                     new AdminResponse.Events(
                             Fields.readList(
                                     reader, NodeFields.EVENT_BYTES_MIN, NodeFields::readEvent));
+            case ConsumptionCodec.CONSUMPTION -> ConsumptionCodec.readConsumed(reader);
             case NODE_ADDED -> new AdminResponse.NodeAdded(NodeFields.readNodes(reader));
             case REPLICA_COUNTS ->
                     new AdminResponse.ReplicaCounts(

@@ -79,6 +79,13 @@ public sealed interface PartitionResponse {
             return new Written(before, after, beforeSizeBytes, afterSizeBytes, bytes, indexUnits);
         }
 
+        /** Returns the item after a change. A put's item does not travel back. */
+        public Optional<Item> imageAfter(PartitionRequest.Change change) {
+            return change instanceof PartitionRequest.Change.Put(Item item)
+                    ? Optional.of(item)
+                    : after;
+        }
+
         public Written withIndexes(List<IndexUnits> units) {
             return units.equals(indexUnits)
                     ? this

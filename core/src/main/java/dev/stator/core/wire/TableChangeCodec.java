@@ -22,6 +22,7 @@ final class TableChangeCodec {
     private static final int CHANGE_ENCRYPTION_KEY = 10;
     private static final int CHANGE_STREAM = 11;
     private static final int CHANGE_EXPIRY = 12;
+    private static final int CHANGE_INSIGHTS = 30;
 
     private static final EnumCode<BillingMode> BILLING_MODES =
             EnumCode.of(List.of(BillingMode.PROVISIONED, BillingMode.PAY_PER_REQUEST));
@@ -84,11 +85,18 @@ final class TableChangeCodec {
                 write(writer, index);
                 write(writer, more);
             }
+            case TableChange.InsightsSetting setting -> write(writer, setting);
             case TableChange.Tags tags -> {
                 writer.writeByte(CHANGE_TAGS);
                 writeTags(writer, tags);
             }
         }
+    }
+
+    private static void write(BinaryWriter writer, TableChange.InsightsSetting setting) {
+        writer.writeByte(CHANGE_INSIGHTS);
+        writer.writeString(setting.indexName());
+        Fields.writeOptional(writer, setting.mode(), ConsumptionCodec.MODES::write);
     }
 
     static TableChange readChange(BinaryReader reader) {
@@ -126,6 +134,10 @@ final class TableChangeCodec {
             case CHANGE_INDEX_AND_MORE ->
                     new TableChange.IndexAndMore(
                             readIndexChange(reader), readThroughputChange(reader));
+            case CHANGE_INSIGHTS ->
+                    new TableChange.InsightsSetting(
+                            reader.readString(),
+                            Fields.readOptional(reader, ConsumptionCodec.MODES::read));
             case CHANGE_TAGS -> readTags(reader);
             default -> throw Fields.unknown("kind of table change", kind);
         };

@@ -102,11 +102,11 @@ final class TokenCodec {
                 readUnits(reader), reader.readBoolean(), readUnits(reader), readSigned(reader));
     }
 
-    private static void writeUnits(BinaryWriter writer, double units) {
+    static void writeUnits(BinaryWriter writer, double units) {
         writer.writeFixed64(Double.doubleToLongBits(units));
     }
 
-    private static double readSigned(BinaryReader reader) {
+    static double readSigned(BinaryReader reader) {
         double units = Double.longBitsToDouble(reader.readFixed64());
         if (Double.isNaN(units) || Math.abs(units) > UNITS_MAX) {
             throw new MalformedEncodingException("not a number of units: " + units);
@@ -114,7 +114,7 @@ final class TokenCodec {
         return units;
     }
 
-    private static double readUnits(BinaryReader reader) {
+    static double readUnits(BinaryReader reader) {
         double units = readSigned(reader);
         if (units < 0) {
             throw new MalformedEncodingException("a negative number of units: " + units);

@@ -530,7 +530,9 @@ final class FakeCluster {
                 case AdminRequest.DescribeTable(String account, String name) ->
                         new AdminResponse.Table(existing(name).descriptor, TableContents.NONE);
                 case AdminRequest.DeleteTable(String account, String name) -> delete(name);
-                case AdminRequest.AboutStreamResource _, AdminRequest.AboutThrottling _ ->
+                case AdminRequest.AboutStreamResource _,
+                        AdminRequest.AboutThrottling _,
+                        AdminRequest.ListInsights _ ->
                         FeatureLevel.answerOfOlder(request);
                 case AdminRequest.AboutRecovery _,
                         AdminRequest.RestoreCluster _,

@@ -22,16 +22,13 @@ class UnbuiltOperationsTest {
     /** What these answer is that there is nothing. */
     private static final Set<Operation> ANSWERING =
             EnumSet.of(
-                    Operation.LIST_GLOBAL_TABLES,
-                    Operation.LIST_CONTRIBUTOR_INSIGHTS,
-                    Operation.DESCRIBE_KINESIS_STREAMING_DESTINATION,
-                    Operation.DESCRIBE_CONTRIBUTOR_INSIGHTS);
+                    Operation.LIST_GLOBAL_TABLES, Operation.DESCRIBE_KINESIS_STREAMING_DESTINATION);
 
     private final FakeCluster cluster = Requests.clusterWithTables();
 
-    private static UnbuiltRequest request(Operation operation, boolean enables) {
+    private static UnbuiltRequest request(Operation operation) {
         return new UnbuiltRequest(
-                operation, Optional.of(Requests.HASH), Optional.empty(), Optional.of(ARN), enables);
+                operation, Optional.of(Requests.HASH), Optional.empty(), Optional.of(ARN));
     }
 
     static Stream<Operation> unbuilt() {
@@ -41,8 +38,8 @@ class UnbuiltOperationsTest {
     @ParameterizedTest
     @MethodSource("unbuilt")
     void nothingIsEverSwitchedOn(Operation operation) {
-        boolean enables = !ANSWERING.contains(operation);
-        switch (cluster.end(request(operation, enables))) {
+
+        switch (cluster.end(request(operation))) {
             case FakeCluster.Ending.Answer(var response) -> {
                 assertThat(ANSWERING).contains(operation);
                 assertThat(response).isInstanceOf(UnbuiltResponse.class);
@@ -57,19 +54,16 @@ class UnbuiltOperationsTest {
 
     @Test
     void itIsSaidInTheWordsOfTheService() {
-        assertThat(cluster.refuse(request(Operation.CREATE_GLOBAL_TABLE, true)).message())
+        assertThat(cluster.refuse(request(Operation.CREATE_GLOBAL_TABLE)).message())
                 .startsWith(
                         "One or more parameter values were invalid: DynamoDB global tables version"
                                 + " 2017.11.29 is not supported.");
-        assertThat(cluster.refuse(request(Operation.DESCRIBE_GLOBAL_TABLE, false)))
+        assertThat(cluster.refuse(request(Operation.DESCRIBE_GLOBAL_TABLE)))
                 .isEqualTo(
                         new ApiError.GlobalTableNotFound(
                                 "Global table with name: '" + ARN + "' does not exist."));
         assertThat(
-                        cluster.refuse(
-                                        request(
-                                                Operation.DISABLE_KINESIS_STREAMING_DESTINATION,
-                                                false))
+                        cluster.refuse(request(Operation.DISABLE_KINESIS_STREAMING_DESTINATION))
                                 .message())
                 .isEqualTo(
                         "Table is not in a valid state to enable Kinesis Streaming Destination:"
@@ -81,8 +75,7 @@ class UnbuiltOperationsTest {
                         Operation.DESCRIBE_TABLE_REPLICA_AUTO_SCALING,
                         Optional.of("Absent"),
                         Optional.empty(),
-                        Optional.empty(),
-                        false);
+                        Optional.empty());
         assertThat(cluster.refuse(autoScaling))
                 .isEqualTo(
                         new ApiError.ResourceNotFound(

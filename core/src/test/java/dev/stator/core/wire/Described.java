@@ -105,6 +105,7 @@ final class Described {
                 || ArchivedMoments.NONE.equals(value)
                 || (List.of("recovery", "restore", "restored").contains(name) && value == null)
                 || (name.equals("rack") && "".equals(value))
+                || (name.equals("insights") && Map.of().equals(value))
                 || (name.equals("indexUnits") && List.of().equals(value))
                 || (name.equals("usage") && Optional.empty().equals(value));
     }

@@ -40,7 +40,7 @@ class FeatureLevelTest {
                             + " StartTransfer ListTransfers AdminResponse.Transfers"
                             + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
                             + " AskTokens GrantTokens"
-                            + " OverCap"
+                            + " OverCap InsightsSetting ListInsights InsightsList DescribeConsumption AdminResponse.Consumed"
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
 

@@ -42,6 +42,11 @@ public record ThrottlingReason(Target target, Access access, Limit limit, String
         Limit(String word) {
             this.word = word;
         }
+
+        /** Returns the limit's part in the names of CloudWatch's metrics: KeyRangeThroughput. */
+        public String shortWord() {
+            return word.substring(0, word.length() - "Exceeded".length());
+        }
     }
 
     /** One of the sixteen words of the API, such as TableReadProvisionedThroughputExceeded. */

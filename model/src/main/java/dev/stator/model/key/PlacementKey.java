@@ -84,9 +84,16 @@ public record PlacementKey(Bytes bytes) implements Comparable<PlacementKey> {
      * @throws MalformedEncodingException if this is not such a key
      */
     public PlacementKey collection() {
+        return collection(1);
+    }
+
+    /** Returns the {@link #collection()} of a key whose partition key has so many attributes. */
+    public PlacementKey collection(int attributes) {
         BinaryReader reader = new BinaryReader(bytes);
         reader.readFixed64();
-        KeyComponent.read(reader);
+        for (int i = 0; i < attributes; i++) {
+            KeyComponent.read(reader);
+        }
         return new PlacementKey(Bytes.wrap(Arrays.copyOf(bytes.unsafeArray(), reader.position())));
     }
 

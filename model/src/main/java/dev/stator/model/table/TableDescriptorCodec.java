@@ -304,6 +304,15 @@ public final class TableDescriptorCodec {
             writeRestore(ended, restored.restore());
             writer.record("Restored", ended);
         }
+        if (!settings.insights().isEmpty()) {
+            writer.records(
+                    "Insights",
+                    List.copyOf(settings.insights().entrySet()),
+                    (field, entry) ->
+                            field.string("IndexName", entry.getKey())
+                                    .constant("Mode", entry.getValue().mode())
+                                    .number("SinceMillis", entry.getValue().sinceMillis()));
+        }
     }
 
     private static void writeRecovery(FieldWriter writer, @Nullable PointInTimeRecovery recovery) {
@@ -434,7 +443,23 @@ public final class TableDescriptorCodec {
                 tags,
                 readRecovery(reader),
                 readRestore(reader),
-                reader.has("Restored") ? readRestored(reader.record("Restored")) : null);
+                reader.has("Restored") ? readRestored(reader.record("Restored")) : null,
+                readInsights(reader));
+    }
+
+    private static SequencedMap<String, Insights> readInsights(FieldReader reader) {
+        SequencedMap<String, Insights> insights = new LinkedHashMap<>();
+        if (reader.has("Insights")) {
+            reader.records(
+                    "Insights",
+                    field ->
+                            insights.put(
+                                    field.string("IndexName"),
+                                    new Insights(
+                                            field.constant("Mode", Insights.Mode.class),
+                                            field.number("SinceMillis"))));
+        }
+        return insights;
     }
 
     private static TableSettings.Restored readRestored(FieldReader restored) {

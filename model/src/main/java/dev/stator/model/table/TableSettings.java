@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param recovery null where point-in-time recovery is disabled
  * @param restore null unless a restore is filling the table
  * @param restored null unless a restore has filled the table
+ * @param insights by the name of the global index, or {@link Insights#OF_TABLE}
  */
 public record TableSettings(
         Billing billing,
@@ -24,9 +26,11 @@ public record TableSettings(
         SequencedMap<String, String> tags,
         @Nullable PointInTimeRecovery recovery,
         @Nullable Restore restore,
-        @Nullable Restored restored) {
+        @Nullable Restored restored,
+        SequencedMap<String, Insights> insights) {
     public TableSettings {
         tags = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(tags));
+        insights = Collections.unmodifiableSortedMap(new TreeMap<>(insights));
     }
 
     /** The settings of a table for which a request asks nothing in particular. */
@@ -40,7 +44,8 @@ public record TableSettings(
                 new LinkedHashMap<>(),
                 null,
                 null,
-                null);
+                null,
+                new LinkedHashMap<>());
     }
 
     /**
@@ -113,7 +118,8 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restored);
+                restored,
+                insights);
     }
 
     public TableSettings withStorage(Storage changed) {
@@ -126,7 +132,8 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restored);
+                restored,
+                insights);
     }
 
     public TableSettings withStream(@Nullable Stream changed) {
@@ -139,7 +146,8 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restored);
+                restored,
+                insights);
     }
 
     public TableSettings withTimeToLive(@Nullable TimeToLive changed) {
@@ -152,12 +160,22 @@ public record TableSettings(
                 tags,
                 recovery,
                 restore,
-                restored);
+                restored,
+                insights);
     }
 
     public TableSettings withDeletionProtection(boolean changed) {
         return new TableSettings(
-                billing, storage, stream, timeToLive, changed, tags, recovery, restore, restored);
+                billing,
+                storage,
+                stream,
+                timeToLive,
+                changed,
+                tags,
+                recovery,
+                restore,
+                restored,
+                insights);
     }
 
     public TableSettings withTags(SequencedMap<String, String> changed) {
@@ -170,7 +188,8 @@ public record TableSettings(
                 changed,
                 recovery,
                 restore,
-                restored);
+                restored,
+                insights);
     }
 
     public TableSettings withRecovery(@Nullable PointInTimeRecovery changed) {
@@ -183,7 +202,27 @@ public record TableSettings(
                 tags,
                 changed,
                 restore,
-                restored);
+                restored,
+                insights);
+    }
+
+    /**
+     * @param changed null to disable
+     */
+    public TableSettings withInsights(String indexName, @Nullable Insights changed) {
+        SequencedMap<String, Insights> all = new TreeMap<>(insights);
+        all.compute(indexName, (_, _) -> changed);
+        return new TableSettings(
+                billing,
+                storage,
+                stream,
+                timeToLive,
+                deletionProtection,
+                tags,
+                recovery,
+                restore,
+                restored,
+                all);
     }
 
     public TableSettings withRestore(@Nullable Restore changed) {
@@ -196,7 +235,8 @@ public record TableSettings(
                 tags,
                 recovery,
                 changed,
-                restored);
+                restored,
+                insights);
     }
 
     /**
@@ -213,6 +253,7 @@ public record TableSettings(
                 tags,
                 recovery == null ? null : new PointInTimeRecovery(recovery.periodDays(), nowMillis),
                 null,
-                new Restored(Objects.requireNonNull(restore), nowMillis));
+                new Restored(Objects.requireNonNull(restore), nowMillis),
+                insights);
     }
 }

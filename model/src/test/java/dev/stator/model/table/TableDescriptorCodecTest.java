@@ -174,7 +174,8 @@ class TableDescriptorCodecTest {
                 tags,
                 null,
                 null,
-                null);
+                null,
+                new LinkedHashMap<>());
     }
 
     private static List<PartitionDescriptor> partitions() {

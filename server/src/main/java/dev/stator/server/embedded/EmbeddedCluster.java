@@ -235,7 +235,8 @@ public final class EmbeddedCluster implements RunningServer {
                 scrub,
                 archive,
                 new JobPorts(routers.loads(watchLoop), buckets),
-                throttling);
+                throttling,
+                routers.meter());
     }
 
     private void addMetrics(MetricSnapshots.Builder all) {

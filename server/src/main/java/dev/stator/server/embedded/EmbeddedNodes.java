@@ -22,6 +22,7 @@ import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.server.runtime.LoopHost;
 import dev.stator.server.runtime.NodePlan;
+import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;
 import dev.stator.storage.disk.DiskSpace;
@@ -71,7 +72,8 @@ final class EmbeddedNodes implements AutoCloseable {
             ScrubLimits scrub,
             ProcessArchive archive,
             JobPorts jobs,
-            KnownThrottling throttling) {}
+            KnownThrottling throttling,
+            ProcessMeter meter) {}
 
     private final ZoneDirectories zones;
     private final Genesis genesis;
@@ -185,7 +187,8 @@ final class EmbeddedNodes implements AutoCloseable {
                         shared.scrub(),
                         Optional.of(shared.archive().accessOf(genesis.clusterId())),
                         shared.jobs(),
-                        shared.throttling());
+                        shared.throttling(),
+                        shared.meter());
         // All nodes are of one version, so the newest level is in force from the start.
         files.raise(FeatureLevel.HIGHEST);
         return new NodeRuntime(

@@ -22,6 +22,7 @@ import dev.stator.server.config.SeedConfig;
 import dev.stator.server.http.ApiCall;
 import dev.stator.server.http.ApiHandler;
 import dev.stator.server.node.LocalTransport;
+import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.server.runtime.RouterClocks;
 import dev.stator.server.runtime.RouterRunner;
 import dev.stator.server.seed.Seed;
@@ -72,6 +73,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private final AtomicLong tableChanges = new AtomicLong();
 
     private final Map<Integer, RouterRunner> byInstance = new ConcurrentHashMap<>();
+    private final ProcessMeter meter = new ProcessMeter(byInstance.values());
 
     /**
      * @param node the node whose zone the routers are in
@@ -94,6 +96,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.transport = transport;
         this.clocks = clocks;
         this.throttling = throttling;
+    }
+
+    public ProcessMeter meter() {
+        return meter;
     }
 
     /** Passes a new list of nodes to all routers. Any thread may call it. */
@@ -168,7 +174,14 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                         // The seed is loaded before any client is served.
                         instance == SEED ? () -> Throttling.UNAVAILABLE : throttling);
         return byInstance.computeIfAbsent(
-                instance, _ -> new RouterRunner(place, transport, loop, clocks.get()));
+                instance,
+                _ ->
+                        new RouterRunner(
+                                place,
+                                transport,
+                                loop,
+                                clocks.get(),
+                                instance == SEED ? _ -> {} : meter::add));
     }
 
     /**

@@ -10,6 +10,8 @@ import dev.stator.core.operations.api.BackupResponse;
 import dev.stator.core.operations.api.BatchExecuteStatementResponse;
 import dev.stator.core.operations.api.BatchGetItemResponse;
 import dev.stator.core.operations.api.BatchWriteItemResponse;
+import dev.stator.core.operations.api.CapacityResponse;
+import dev.stator.core.operations.api.ContributorInsightsResponse;
 import dev.stator.core.operations.api.CreateBackupResponse;
 import dev.stator.core.operations.api.CreateTableResponse;
 import dev.stator.core.operations.api.DeleteItemResponse;
@@ -31,6 +33,7 @@ import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.GroupsResponse;
 import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
+import dev.stator.core.operations.api.ListContributorInsightsResponse;
 import dev.stator.core.operations.api.ListStreamsResponse;
 import dev.stator.core.operations.api.ListTablesResponse;
 import dev.stator.core.operations.api.ListTagsOfResourceResponse;
@@ -84,6 +87,7 @@ final class OperationCodecs {
         addTransfers();
         addTagsAndPolicies();
         addStreams();
+        addInsights();
         add(Operation.LIST_NODES, NodesCodec::readList, NodesResponse.class, NodesCodec::write);
         add(
                 Operation.LIST_PARTITIONS,
@@ -334,6 +338,29 @@ final class OperationCodecs {
                 ResourcePolicyCodec::readDelete,
                 DeleteResourcePolicyResponse.class,
                 ResourcePolicyCodec::write);
+    }
+
+    private void addInsights() {
+        add(
+                Operation.DESCRIBE_CAPACITY,
+                CapacityListCodec::read,
+                CapacityResponse.class,
+                CapacityListCodec::write);
+        add(
+                Operation.DESCRIBE_CONTRIBUTOR_INSIGHTS,
+                InsightsCodec::readDescribe,
+                ContributorInsightsResponse.class,
+                InsightsCodec::write);
+        add(
+                Operation.UPDATE_CONTRIBUTOR_INSIGHTS,
+                InsightsCodec::readUpdate,
+                ContributorInsightsResponse.class,
+                InsightsCodec::write);
+        add(
+                Operation.LIST_CONTRIBUTOR_INSIGHTS,
+                InsightsCodec::readList,
+                ListContributorInsightsResponse.class,
+                InsightsCodec::write);
     }
 
     private void addStreams() {

@@ -58,20 +58,11 @@ final class UnbuiltCodec {
         if (resourceMember.equals(GLOBAL_TABLE_NAME)) {
             checkLength("TableName", resource);
         }
-        if (isOfInsights(operation)) {
-            checkLength("IndexName", indexName);
-        }
         return new UnbuiltRequest(
                 operation,
                 Optional.ofNullable(tableName),
                 Optional.ofNullable(indexName),
-                Optional.ofNullable(resource),
-                members.enables());
-    }
-
-    private static boolean isOfInsights(Operation operation) {
-        return operation == Operation.DESCRIBE_CONTRIBUTOR_INSIGHTS
-                || operation == Operation.UPDATE_CONTRIBUTOR_INSIGHTS;
+                Optional.ofNullable(resource));
     }
 
     /** Some operations tell in words of their own that a name is too short or long. */
@@ -121,7 +112,7 @@ final class UnbuiltCodec {
                     DISABLE_KINESIS_STREAMING_DESTINATION,
                     UPDATE_KINESIS_STREAMING_DESTINATION ->
                     List.of("StreamArn");
-            case UPDATE_CONTRIBUTOR_INSIGHTS -> List.of("ContributorInsightsAction");
+
             case SEARCH_VECTORS -> List.of("IndexName", "SearchVector", "TopK");
             default -> {
                 String resource = resourceMember(operation);
@@ -132,7 +123,7 @@ final class UnbuiltCodec {
 
     private static boolean requiresTable(Operation operation) {
         return switch (operation) {
-            case LIST_GLOBAL_TABLES, LIST_CONTRIBUTOR_INSIGHTS -> false;
+            case LIST_GLOBAL_TABLES -> false;
             default -> resourceMember(operation).isEmpty() || isKinesis(operation);
         };
     }
@@ -161,15 +152,10 @@ final class UnbuiltCodec {
     static void write(UnbuiltResponse response, JsonGenerator out) {
         switch (response.operation()) {
             case LIST_GLOBAL_TABLES -> writeNone("GlobalTables", out);
-            case LIST_CONTRIBUTOR_INSIGHTS -> writeNone("ContributorInsightsSummaries", out);
+
             case DESCRIBE_KINESIS_STREAMING_DESTINATION -> {
                 StringsWriter.writeOptional("TableName", response.tableName(), out);
                 writeNone("KinesisDataStreamDestinations", out);
-            }
-            case DESCRIBE_CONTRIBUTOR_INSIGHTS, UPDATE_CONTRIBUTOR_INSIGHTS -> {
-                StringsWriter.writeOptional("TableName", response.tableName(), out);
-                StringsWriter.writeOptional("IndexName", response.indexName(), out);
-                out.writeStringProperty("ContributorInsightsStatus", "DISABLED");
             }
             default -> throw new IllegalArgumentException("never answered: " + response);
         }

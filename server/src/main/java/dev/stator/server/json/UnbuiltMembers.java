@@ -1,8 +1,6 @@
 package dev.stator.server.json;
 
 import dev.stator.model.error.ApiException;
-import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,21 +8,13 @@ import org.jspecify.annotations.Nullable;
  * checked as if it were, so that a client that errs learns of it. One for each request.
  */
 final class UnbuiltMembers {
-    private static final Set<String> INTEGERS = Set.of("Limit", "MaxResults");
+    private static final NumberMember LIMIT = new NumberMember("limit", 1, Integer.MAX_VALUE);
     private static final StringMember STREAM_ARN = new StringMember("streamArn", 37, 1024, false);
-    private static final List<String> INSIGHTS_ACTIONS = List.of("ENABLE", "DISABLE");
-    private static final List<String> INSIGHTS_MODES =
-            List.of("THROTTLED_KEYS", "ACCESSED_AND_THROTTLED_KEYS");
     private static final int TOP_K_MAX = 100;
 
     private final Violations violations = new Violations();
-    private boolean enables;
-    private int topK;
 
-    /** Whether something is to be switched on. */
-    boolean enables() {
-        return enables;
-    }
+    private int topK;
 
     /**
      * Refuses what no single member has wrong.
@@ -49,13 +39,6 @@ final class UnbuiltMembers {
     /** Reads a member that has rules; false if it is not one. */
     boolean read(String member, RequestReader in) {
         switch (member) {
-            case "ContributorInsightsAction" -> {
-                String action = in.string();
-                enables = action.equals("ENABLE");
-                checkEnum("contributorInsightsAction", action, INSIGHTS_ACTIONS);
-            }
-            case "ContributorInsightsMode" ->
-                    checkEnum("contributorInsightsMode", in.string(), INSIGHTS_MODES);
             case "SearchVector" -> {
                 if (in.values().list().isEmpty()) {
                     violations.add(
@@ -71,11 +54,9 @@ final class UnbuiltMembers {
                                     + " greater than or equal to 1");
                 }
             }
+            case "Limit" -> LIMIT.check(in.integer(), violations);
             default -> {
-                if (!INTEGERS.contains(member)) {
-                    return false;
-                }
-                limit(member).check(in.integer(), violations);
+                return false;
             }
         }
         return true;
@@ -84,18 +65,5 @@ final class UnbuiltMembers {
     /** The ARN of a Kinesis data stream. */
     void checkDestination(@Nullable String streamArn) {
         STREAM_ARN.check(streamArn, violations);
-    }
-
-    private static NumberMember limit(String member) {
-        return switch (member) {
-            case "MaxResults" -> new NumberMember("maxResults", 0, 100);
-            default -> new NumberMember("limit", 1, Integer.MAX_VALUE);
-        };
-    }
-
-    private void checkEnum(String path, String value, List<String> constants) {
-        if (!constants.contains(value)) {
-            violations.add(value, path, "Member must satisfy enum value set: " + constants);
-        }
     }
 }

@@ -5,6 +5,8 @@ import dev.stator.core.partition.ExpiredItems;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.server.node.NodeStatus;
+import dev.stator.server.runtime.ProcessMeter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -39,7 +41,12 @@ final class ExpiryMetrics {
         }
     }
 
-    static void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes) {
+    static void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes, ProcessMeter meter) {
+        CounterSnapshot.Builder deleted =
+                CounterSnapshot.builder()
+                        .name("stator_table_expired_items")
+                        .help(
+                                "Items that leaders in this process have deleted for their time to live.");
         GaugeSnapshot.Builder items =
                 GaugeSnapshot.builder()
                         .name("stator_expired_items")
@@ -51,10 +58,14 @@ final class ExpiryMetrics {
         long nowMillis = System.currentTimeMillis();
         for (Backlog backlog : backlogs(nodes)) {
             items.dataPoint(point((double) backlog.items(), backlog.labels()));
+            deleted.dataPoint(
+                    TableMetrics.count(
+                            (double) meter.expiredItems(backlog.table().id()), backlog.labels()));
             age.dataPoint(point(backlog.ageSeconds(nowMillis), backlog.labels()));
         }
         all.metricSnapshot(items.build());
         all.metricSnapshot(age.build());
+        all.metricSnapshot(deleted.build());
     }
 
     private static List<Backlog> backlogs(List<NodeStatus> nodes) {

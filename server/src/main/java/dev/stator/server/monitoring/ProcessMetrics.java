@@ -16,6 +16,7 @@ import dev.stator.server.metrics.MetricsEndpoint;
 import dev.stator.server.metrics.RequestMeter;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.NodeStatus;
+import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.storage.changelog.ChangeLogStatus;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -93,7 +94,9 @@ public final class ProcessMetrics {
         all.metricSnapshot(memDsQuestions(told));
         addChangeLogs(all, told);
         addIndexes(all, told);
-        ExpiryMetrics.addTo(all, told);
+        ProcessMeter meter = nodes.getFirst().meter();
+        ExpiryMetrics.addTo(all, told, meter);
+        TableMetrics.addTo(all, told, meter);
         TimestampMetrics.addTo(all, told);
         MemberMetrics.addTo(all, told, watch.hearing());
         HealthMetrics.addTo(all, told, watch);

@@ -15,6 +15,7 @@ import dev.stator.core.wire.NodeList;
 import dev.stator.core.wire.Recipients;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.ScrubReport;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.archive.ArchiveAccess;
@@ -31,6 +32,7 @@ import dev.stator.server.runtime.NodeScrub;
 import dev.stator.server.runtime.NodeSpool;
 import dev.stator.server.runtime.NodeWitness;
 import dev.stator.server.runtime.OwnReplicas;
+import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.server.runtime.RecordLog;
 import dev.stator.server.runtime.ShardRunner;
 import dev.stator.server.runtime.StoreLoop;
@@ -159,7 +161,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                         transport,
                         new EventLoop(threads.apply(CONTROL_LOOP), this::fail),
                         UsageGauge.of(freeSpace, loops),
-                        new OwnReplicas(plan.self(), shards, fileScrub, files::featureLevel),
+                        new OwnReplicas(
+                                plan.self(), shards, fileScrub, files::featureLevel, plan.meter()),
                         archive());
         this.statusQuery = new StatusQuery(plan, shards, control, storage, hasReplacedDisk);
     }
@@ -490,6 +493,15 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     @Override
     public Throttling throttling() {
         return plan.throttling().get();
+    }
+
+    public ProcessMeter meter() {
+        return plan.meter();
+    }
+
+    @Override
+    public void itemExpired(TableId table) {
+        plan.meter().itemExpired(table);
     }
 
     @Override

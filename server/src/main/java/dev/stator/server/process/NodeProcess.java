@@ -272,7 +272,7 @@ final class NodeProcess implements RunningServer {
                                         own::tablesChanged, RouterLimits.CACHES_ELSEWHERE_NANOS),
                                 memory)
                         .with(news)
-                        .with(news.throttling())
+                        .with(news.throttling(), own.meter())
                         .with(config.scrub())
                         .withArchive(
                                 archive.map(opened -> opened.accessOf(genesis.clusterId())),

@@ -32,7 +32,8 @@ public record NodePlan(
         ScrubLimits scrub,
         Optional<ArchiveAccess> archive,
         JobPorts jobs,
-        KnownThrottling throttling) {
+        KnownThrottling throttling,
+        ProcessMeter meter) {
 
     public NodePlan {
         founders = List.copyOf(founders);
@@ -60,7 +61,8 @@ public record NodePlan(
                 ScrubLimits.DEFAULT,
                 Optional.empty(),
                 JobPorts.NONE,
-                new KnownThrottling(ThrottlingMode.OFF));
+                new KnownThrottling(ThrottlingMode.OFF),
+                new ProcessMeter(List.of()));
     }
 
     public NodePlan with(ClusterNews others) {
@@ -77,7 +79,8 @@ public record NodePlan(
                 scrub,
                 archive,
                 jobs,
-                throttling);
+                throttling,
+                meter);
     }
 
     public NodePlan with(ScrubLimits limits) {
@@ -94,13 +97,14 @@ public record NodePlan(
                 limits,
                 archive,
                 jobs,
-                throttling);
+                throttling,
+                meter);
     }
 
-    public NodePlan with(KnownThrottling known) {
+    public NodePlan with(KnownThrottling known, ProcessMeter counts) {
         return new NodePlan(
                 name, self, founders, shards, timing, caches, indexes, news, memory, scrub, archive,
-                jobs, known);
+                jobs, known, counts);
     }
 
     public NodePlan withArchive(Optional<ArchiveAccess> access, JobPorts port) {
@@ -117,7 +121,8 @@ public record NodePlan(
                 scrub,
                 access,
                 port,
-                throttling);
+                throttling,
+                meter);
     }
 
     /**

@@ -19,7 +19,11 @@ import java.util.function.IntSupplier;
  * and the last one sends the reply: a node with a shard that hangs does not answer.
  */
 public record OwnReplicas(
-        NodeId self, List<ShardRunner> shards, FileScrub files, IntSupplier featureLevel) {
+        NodeId self,
+        List<ShardRunner> shards,
+        FileScrub files,
+        IntSupplier featureLevel,
+        ProcessMeter meter) {
     /** Returns how busy clients keep the node, from 0 to 1. */
     double clientLoad() {
         return ShardRunner.clientLoad(shards);
@@ -37,6 +41,7 @@ public record OwnReplicas(
                         all -> reply.accept(new AdminResponse.Scrubs(isOn, all, files.report())));
             }
             case AdminRequest.ToEachWatch _ -> reply.accept(FeatureLevel.answerOfOlder(request));
+            case AdminRequest.DescribeConsumption asked -> meter.describe(asked, reply);
             case AdminRequest.CountReplicas _ ->
                     gather(ShardRunner::status, all -> reply.accept(counts(all)));
             case AdminRequest.DescribeReplicas(List<GroupId> groups) ->

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.stator.core.jobs.LoadPort;
+import dev.stator.core.metering.Reading;
 import dev.stator.core.operations.Operations;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.Operation;
@@ -21,6 +22,7 @@ import dev.stator.server.transport.Transport;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -43,6 +45,8 @@ public final class RouterRunner {
     /** At least as often as that: some work behind the scenes begins by itself. */
     private static final long IDLE_TICK_NANOS = MILLISECONDS.toNanos(1_000);
 
+    private static final long HAND_OVER_NANOS = MILLISECONDS.toNanos(900);
+
     /** For measurements: how often routers lose their caches. */
     private static final @Nullable Long FLUSH_MILLIS = Long.getLong("stator.router.flushMillis");
 
@@ -50,6 +54,8 @@ public final class RouterRunner {
     private final LongSupplier clock;
     private final LongSupplier wallMillis;
     private final Router router;
+    private final Consumer<List<Reading>> meter;
+    private long handedOverAtNanos;
 
     /** Messages for the router; from any thread. */
     private final Queue<Envelope> received = new ConcurrentLinkedQueue<>();
@@ -66,12 +72,22 @@ public final class RouterRunner {
     /** The next tick is later than one that comes while something is under way. */
     private boolean idle;
 
-    /** To be made on the event loop or before it runs. */
+    /**
+     * To be made on the event loop or before it runs.
+     *
+     * @param meter takes what the router has counted, about once a second
+     */
     public RouterRunner(
-            RouterPlace place, Transport transport, EventLoop loop, RouterClocks clocks) {
+            RouterPlace place,
+            Transport transport,
+            EventLoop loop,
+            RouterClocks clocks,
+            Consumer<List<Reading>> meter) {
+        this.meter = meter;
         this.loop = loop;
         this.clock = clocks.nanos();
         this.wallMillis = clocks.wallMillis();
+        this.handedOverAtNanos = clock.getAsLong();
         this.router =
                 new Router(
                         place,
@@ -106,7 +122,28 @@ public final class RouterRunner {
     private void tick() {
         idle = false;
         contained(() -> router.tick(clock.getAsLong(), wallMillis.getAsLong()));
+        if (clock.getAsLong() - handedOverAtNanos >= HAND_OVER_NANOS) {
+            contained(this::handReadingsOver);
+        }
         scheduleTick();
+    }
+
+    private void handReadingsOver() {
+        handedOverAtNanos = clock.getAsLong();
+        List<Reading> readings = router.collectReadings();
+        if (!readings.isEmpty()) {
+            meter.accept(readings);
+        }
+    }
+
+    /** Has the router hand its readings over now; from any thread. */
+    CompletableFuture<Boolean> handOver() {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        execute(() -> {
+            contained(this::handReadingsOver);
+            done.complete(true);
+        });
+        return done;
     }
 
     /**

@@ -123,6 +123,8 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
             return Throttling.OFF;
         }
 
+        default void itemExpired(TableId table) {}
+
         default boolean mayLead() {
             return true;
         }
@@ -410,6 +412,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public Throttling throttling() {
         return node.throttling();
+    }
+
+    @Override
+    public void itemExpired(TableId table) {
+        node.itemExpired(table);
     }
 
     @Override

@@ -15,9 +15,11 @@ import dev.stator.server.runtime.IndexProgress;
 import dev.stator.server.runtime.JobPorts;
 import dev.stator.server.runtime.KnownThrottling;
 import dev.stator.server.runtime.LoopThread;
+import dev.stator.server.runtime.ProcessMeter;
 import dev.stator.server.runtime.RouterCaches;
 import dev.stator.storage.disk.DirectoryLockedException;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EmbeddedNodesTest {
@@ -40,7 +42,8 @@ class EmbeddedNodesTest {
                                 new DataLocation.InMemory(),
                                 MemoryBudget.ofProcess(3)),
                         JobPorts.NONE,
-                        new KnownThrottling(ThrottlingMode.OFF));
+                        new KnownThrottling(ThrottlingMode.OFF),
+                        new ProcessMeter(List.of()));
         try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())

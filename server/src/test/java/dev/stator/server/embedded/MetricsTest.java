@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,9 +144,47 @@ class MetricsTest {
                     assertThat(metrics(server))
                             .contains("stator_index_lag_seconds" + lag)
                             .contains("stator_index_lag_bytes" + lag));
+            assertThatTablesAreMetered(server);
             InetSocketAddress address = server.metricsAddress().orElseThrow();
             assertThat(send(HttpRequest.newBuilder(uri(address, "/")).build()).statusCode())
                     .isEqualTo(404);
         }
+    }
+
+    private void assertThatTablesAreMetered(RunningServer server) throws Exception {
+        String put =
+                "{'TableName':'songs','Item':{'a':{'S':'1'},'until':{'N':'%d'}},'ConditionExpression':'attribute_not_exists(a)'}"
+                        .formatted(Instant.now().getEpochSecond() - 1);
+        call(server, "PutItem", put);
+        call(server, "PutItem", put);
+        call(server, "Scan", "{'TableName':'songs'}");
+        call(
+                server,
+                "CreateTable",
+                "{'TableName':'paid','ProvisionedThroughput':{'ReadCapacityUnits':7,'WriteCapacityUnits':5},"
+                        + "'AttributeDefinitions':[{'AttributeName':'a','AttributeType':'S'}],'KeySchema':[{'AttributeName':'a','KeyType':'HASH'}],"
+                        + "'Tags':[{'Key':'stator:throttling','Value':'always'}]}");
+        call(server, "GetItem", "{'TableName':'paid','Key':{'a':{'S':'1'}}}");
+        call(
+                server,
+                "UpdateTimeToLive",
+                "{'TableName':'songs','TimeToLiveSpecification':{'Enabled':true,'AttributeName':'until'}}");
+
+        await().untilAsserted(() ->
+                assertThat(
+                                metrics(server)
+                                        .replace('"', '\'')
+                                        .replace("account='123456789012',", ""))
+                        .contains(
+                                "stator_table_consumed_units_total{access='write',index='',table='songs'} 2.0",
+                                "stator_table_consumed_units_total{access='write',index='again',table='songs'} 1.0",
+                                "stator_table_requests_total{operation='PutItem',outcome='refused',table='songs'} 1.0",
+                                "stator_table_request_duration_seconds_count{operation='PutItem',table='songs'} 1",
+                                "stator_table_failed_conditions_total{table='songs'} 1.0",
+                                "stator_table_returned_items_total{operation='Scan',table='songs'} 1.0",
+                                "stator_table_expired_items_total{table='songs'} 1.0",
+                                "stator_table_provisioned_units{access='read',index='',table='paid'} 7.0",
+                                "stator_table_requests_total{operation='GetItem',outcome='throttled',table='paid'} 1.0",
+                                "stator_table_throttled_units_total{access='read',index='',reason='ProvisionedThroughput',table='paid'} 0.5"));
     }
 }

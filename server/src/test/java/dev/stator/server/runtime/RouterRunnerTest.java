@@ -64,7 +64,8 @@ class RouterRunnerTest {
                             }
                         },
                         loop,
-                        RouterClocks.of(System::nanoTime));
+                        RouterClocks.of(System::nanoTime),
+                        _ -> {});
         loop.execute(() ->
                 router.run(new ListTablesRequest(Optional.empty(), 1), CALLER, new Ignored()));
         assertThat(third.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
@@ -74,7 +75,8 @@ class RouterRunnerTest {
     void whatATurnOfTheEventLoopSendsIsSentAtItsEnd() throws Exception {
         List<Envelope> sent = new ArrayList<>();
         RouterRunner router =
-                new RouterRunner(PLACE, sent::add, loop, RouterClocks.of(System::nanoTime));
+                new RouterRunner(
+                        PLACE, sent::add, loop, RouterClocks.of(System::nanoTime), _ -> {});
         int sentWithinTheTurn =
                 loop.submit(
                                 () -> {
@@ -94,7 +96,7 @@ class RouterRunnerTest {
     @Test
     void whatComesAfterItsEventLoopHasEndedIsDropped() {
         RouterRunner router =
-                new RouterRunner(PLACE, _ -> {}, loop, RouterClocks.of(System::nanoTime));
+                new RouterRunner(PLACE, _ -> {}, loop, RouterClocks.of(System::nanoTime), _ -> {});
         stop();
         Envelope answer = WrongMessages.partitionAnswer(ROUTER);
         router.deliver(answer);

@@ -36,6 +36,27 @@ class CapacityTest {
                 .isBetween(450.0, 550.0);
     }
 
+    /** Twenty writes a second are far from the rate of requests at which a partition is hot. */
+    @Test
+    void aThrottledPartitionIsSplitForTheUnitsThatItIsOffered() {
+        ThrottlingSetting capped =
+                ThrottlingSetting.DEFAULT.withPartitionCaps(new ProvisionedThroughput(3_000, 30));
+        LoadedTable table = new LoadedTable(SEED, 3, capped);
+        table.create(Optional.empty());
+        int partitions = table.table().partitions().size();
+        table.writeItemsOf(2);
+        table.heatFirstPartition(1);
+        table.offer(42, 50);
+
+        assertThat(Arrays.stream(table.outcomes().series(10, 20, it -> it.served)).sum())
+                .isBetween(280.0, 320.0);
+        assertThat(Arrays.stream(table.outcomes().series(10, 20, it -> it.throttled)).sum())
+                .isGreaterThan(50);
+        assertThat(table.table().partitions()).hasSizeGreaterThan(partitions);
+        assertThat(Arrays.stream(table.outcomes().series(42, 50, it -> it.throttled)).sum())
+                .isLessThan(10);
+    }
+
     @Test
     void anOnDemandCapacityRisesToTwiceThePeak() {
         LoadedTable table = new LoadedTable(SEED, 3, ThrottlingSetting.DEFAULT);

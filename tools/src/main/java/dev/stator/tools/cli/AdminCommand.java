@@ -51,6 +51,7 @@ final class AdminCommand {
                 new ScrubQuestion(terminal).commandLine(),
                 new ArchiveQuestions.Archive(terminal).commandLine(),
                 new ThrottlingQuestion(terminal).commandLine(),
+                new HotQuestion(terminal).commandLine(),
                 new NodeQuestions.Events(terminal).commandLine(),
                 new ArchiveQuestions.Jobs(terminal).commandLine(),
                 new ArchiveQuestions.Restore(terminal).commandLine(),

@@ -6,6 +6,7 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.IndexMessage.TableDefined;
+import dev.stator.core.wire.InsightsSummary;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import java.util.function.Consumer;
@@ -38,6 +39,17 @@ public final class TableAdmin {
 
     public void list(AdminRequest.ListTables request, Consumer<AdminResponse> reply) {
         reader.list(request, reply);
+    }
+
+    public void list(AdminRequest.ListInsights request, Consumer<AdminResponse> reply) {
+        context.answerAsLeader(() -> insights(request), reply);
+    }
+
+    private AdminResponse insights(AdminRequest.ListInsights request) {
+        return InsightsSummary.page(
+                context.tables().tablesOf(request.accountId()).stream().map(TableRecord::table),
+                request.after(),
+                request.limit());
     }
 
     public void create(AdminRequest.CreateTable request, Consumer<AdminResponse> reply) {

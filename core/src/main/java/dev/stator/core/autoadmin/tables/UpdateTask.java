@@ -56,6 +56,11 @@ final class UpdateTask extends TableTask {
             fail(FeatureLevel.NO_STREAMS_YET);
             return;
         }
+        if (request.change() instanceof TableChange.InsightsSetting
+                && records().level() < FeatureLevel.THROTTLING) {
+            fail(FeatureLevel.NO_INSIGHTS_YET);
+            return;
+        }
         TableDescriptor table = before.table();
         TableDescriptor wanted =
                 TableChanges.apply(table, request.change(), context().wallMillis());
@@ -126,6 +131,7 @@ final class UpdateTask extends TableTask {
                     TableChange.EncryptionKey _,
                     TableChange.StreamSetting _,
                     TableChange.ExpirySetting _,
+                    TableChange.InsightsSetting _,
                     TableChange.DeletionProtection _,
                     TableChange.Tags _ ->
                     after;
@@ -136,11 +142,13 @@ final class UpdateTask extends TableTask {
         return table.withStatus(TableStatus.UPDATING);
     }
 
-    /** Routers throttle by one tag. */
+    /** Routers throttle by one tag, and count keys for Contributor Insights. */
     @Override
     boolean needsAnnouncement() {
-        return request.change() instanceof TableChange.Tags(var set, var removed)
-                && (set.containsKey(ThrottlingTag.KEY) || removed.contains(ThrottlingTag.KEY));
+        return request.change() instanceof TableChange.InsightsSetting
+                || (request.change() instanceof TableChange.Tags(var set, var removed)
+                        && (set.containsKey(ThrottlingTag.KEY)
+                                || removed.contains(ThrottlingTag.KEY)));
     }
 
     /**
@@ -150,7 +158,10 @@ final class UpdateTask extends TableTask {
     @Override
     boolean takesEffectLater() {
         return switch (request.change()) {
-            case TableChange.DeletionProtection _, TableChange.Tags _ -> false;
+            case TableChange.DeletionProtection _,
+                    TableChange.InsightsSetting _,
+                    TableChange.Tags _ ->
+                    false;
             case TableChange.ThroughputChange _,
                     TableChange.StreamSetting _,
                     TableChange.ExpirySetting _,
@@ -178,6 +189,7 @@ final class UpdateTask extends TableTask {
                     TableChange.IndexLimits _,
                     TableChange.EncryptionKey _,
                     TableChange.ExpirySetting _,
+                    TableChange.InsightsSetting _,
                     TableChange.DeletionProtection _,
                     TableChange.Tags _ ->
                     false;

@@ -296,6 +296,9 @@ public interface ShardPort {
 
     default void damageRepaired(GroupId group) {}
 
+    /** Counts an item that a leader of this shard has deleted for its time to live. */
+    default void itemExpired(TableId table) {}
+
     /** Reports a value that passes its checksum but cannot be decoded. */
     default void undecodable(GroupId group, byte[] key, String detail) {}
 

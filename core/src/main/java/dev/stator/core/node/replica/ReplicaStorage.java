@@ -573,6 +573,11 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
+    public void itemExpired() {
+        shard.port().itemExpired(new TableId(descriptor.tableId()));
+    }
+
+    @Override
     public void evaluationFailed(Throwable cause) {
         shard.port().evaluationFailed(descriptor.group(), cause);
     }

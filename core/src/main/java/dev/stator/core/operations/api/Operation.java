@@ -51,6 +51,7 @@ public enum Operation {
     DESCRIBE_AVAILABILITY("DescribeAvailability"),
     LIST_ALARMS("ListAlarms"),
     CONFIGURE_THROTTLING("ConfigureThrottling"),
+    DESCRIBE_CAPACITY("DescribeCapacity"),
     DESCRIBE_ARCHIVE("DescribeArchive"),
     DRAIN_NODE("DrainNode"),
     REMOVE_NODE("RemoveNode"),
@@ -84,9 +85,9 @@ public enum Operation {
     DISABLE_KINESIS_STREAMING_DESTINATION("DisableKinesisStreamingDestination", State.UNBUILT),
     DESCRIBE_KINESIS_STREAMING_DESTINATION("DescribeKinesisStreamingDestination", State.UNBUILT),
     UPDATE_KINESIS_STREAMING_DESTINATION("UpdateKinesisStreamingDestination", State.UNBUILT),
-    DESCRIBE_CONTRIBUTOR_INSIGHTS("DescribeContributorInsights", State.UNBUILT),
-    LIST_CONTRIBUTOR_INSIGHTS("ListContributorInsights", State.UNBUILT),
-    UPDATE_CONTRIBUTOR_INSIGHTS("UpdateContributorInsights", State.UNBUILT),
+    DESCRIBE_CONTRIBUTOR_INSIGHTS("DescribeContributorInsights"),
+    LIST_CONTRIBUTOR_INSIGHTS("ListContributorInsights"),
+    UPDATE_CONTRIBUTOR_INSIGHTS("UpdateContributorInsights"),
     SEARCH_VECTORS("SearchVectors", State.UNBUILT);
 
     private enum State {
@@ -141,6 +142,7 @@ public enum Operation {
                     DESCRIBE_AVAILABILITY,
                     LIST_ALARMS,
                     CONFIGURE_THROTTLING,
+                    DESCRIBE_CAPACITY,
                     DESCRIBE_ARCHIVE,
                     RESTORE_CLUSTER,
                     LIST_JOBS,

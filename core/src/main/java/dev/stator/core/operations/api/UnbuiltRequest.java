@@ -7,14 +7,12 @@ import java.util.Optional;
  * A request of an operation whose feature is not built.
  *
  * @param resource what it is about, if that is no table: the name of a global table and the like
- * @param enables whether it asks for something to be switched on
  */
 public record UnbuiltRequest(
         Operation operation,
         Optional<String> tableName,
         Optional<String> indexName,
-        Optional<String> resource,
-        boolean enables)
+        Optional<String> resource)
         implements ApiRequest {
     @Override
     public List<String> tableNames() {

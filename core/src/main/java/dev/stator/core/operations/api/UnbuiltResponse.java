@@ -7,6 +7,5 @@ import java.util.Optional;
  *
  * @param tableName of the table that was asked about, if it was one
  */
-public record UnbuiltResponse(
-        Operation operation, Optional<String> tableName, Optional<String> indexName)
+public record UnbuiltResponse(Operation operation, Optional<String> tableName)
         implements ApiResponse {}

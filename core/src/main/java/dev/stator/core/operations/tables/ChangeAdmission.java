@@ -50,6 +50,7 @@ final class ChangeAdmission {
         switch (change) {
             case TableChange.DeletionProtection _,
                     TableChange.ExpirySetting _,
+                    TableChange.InsightsSetting _,
                     TableChange.Tags _ -> {}
             case TableChange.StreamSetting _ -> checkQuiet(Optional.empty());
             case TableChange.EncryptionKey key -> checkEncryption(key);

@@ -179,6 +179,7 @@ public final class CreateTableOperation {
                 tags,
                 null,
                 null,
-                null);
+                null,
+                new LinkedHashMap<>());
     }
 }

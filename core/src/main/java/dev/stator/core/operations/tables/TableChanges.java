@@ -87,7 +87,10 @@ public final class TableChanges {
                             SequencedMap<String, ScalarType> definitions) ->
                     table.withSchema(withIndex(index, definitions));
             case TableChange.DropIndex(String indexName) ->
-                    table.withSchema(withoutIndex(indexName));
+                    table.withSchema(withoutIndex(indexName))
+                            .withSettings(settings.withInsights(indexName, null));
+            case TableChange.InsightsSetting insights ->
+                    InsightsOperations.changed(table, insights, nowMillis);
             case TableChange.IndexAndMore(var index, var more) ->
                     new TableChanges(applied(more), nowMillis).applied(index);
             case TableChange.Tags tags ->

@@ -1,0 +1,175 @@
+package dev.stator.core.operations.tables;
+
+import dev.stator.core.operations.api.ContributorInsightsResponse;
+import dev.stator.core.operations.api.ContributorInsightsResponse.Details;
+import dev.stator.core.operations.api.ContributorInsightsResponse.Status;
+import dev.stator.core.operations.api.DescribeContributorInsightsRequest;
+import dev.stator.core.operations.api.ListContributorInsightsRequest;
+import dev.stator.core.operations.api.ListContributorInsightsResponse;
+import dev.stator.core.operations.api.UpdateContributorInsightsRequest;
+import dev.stator.core.operations.context.ControlPlane;
+import dev.stator.core.operations.context.OperationContext;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.InsightsSummary;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.error.Messages;
+import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.Insights;
+import dev.stator.model.table.SecondaryIndex;
+import dev.stator.model.table.TableDescriptor;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The operations of Contributor Insights, which turn the counting of hot keys on and off. */
+public final class InsightsOperations {
+    private InsightsOperations() {}
+
+    public static void describe(
+            DescribeContributorInsightsRequest request, OperationContext context) {
+        find(
+                context,
+                request.tableName(),
+                table -> context.answer(described(table, request.indexName())));
+    }
+
+    private static void find(
+            OperationContext context, String given, Consumer<TableDescriptor> then) {
+        String name = ControlPlane.tableName(context, given);
+        ControlPlane.call(context, new AdminRequest.DescribeTable(context.accountId(), name), then);
+    }
+
+    private static ContributorInsightsResponse described(
+            TableDescriptor table, Optional<String> indexName) {
+        String index = checked(table, indexName.orElse(Insights.OF_TABLE));
+        Optional<Insights> insights = Optional.ofNullable(table.settings().insights().get(index));
+        return new ContributorInsightsResponse(
+                table.name(),
+                indexName,
+                insights.isPresent() ? Status.ENABLED : Status.DISABLED,
+                insights.map(Insights::mode),
+                insights.map(on -> new Details(rules(table, index, on), on.sinceMillis())));
+    }
+
+    private static List<String> rules(TableDescriptor table, String index, Insights insights) {
+        boolean hasSortKey =
+                table.schema()
+                        .index(index)
+                        .map(found -> !found.keySchema().sortKey().isEmpty())
+                        .orElse(table.key().sortKey() != null);
+        boolean countsAccess = insights.mode() == Insights.Mode.ACCESSED_AND_THROTTLED_KEYS;
+        String resource = index.isEmpty() ? table.name() : table.name() + "-" + index;
+        return Stream.of("PKC", "SKC", "PKT", "SKT")
+                .filter(kind -> hasSortKey || kind.startsWith("P"))
+                .filter(kind -> countsAccess || kind.endsWith("T"))
+                .map(kind ->
+                        "DynamoDBContributorInsights-"
+                                + kind
+                                + "-"
+                                + resource
+                                + "-"
+                                + insights.sinceMillis())
+                .toList();
+    }
+
+    /** Returns the name if it is that of the table itself or of a global index. */
+    private static String checked(TableDescriptor table, String indexName) {
+        boolean isThere =
+                table.schema().globalIndexes().stream()
+                        .anyMatch(index -> index.name().equals(indexName));
+        if (!isThere && !indexName.equals(Insights.OF_TABLE)) {
+            throw notFound(table, indexName);
+        }
+        return indexName;
+    }
+
+    private static ApiException notFound(TableDescriptor table, String indexName) {
+        return new ApiException(
+                new ApiError.ResourceNotFound(
+                        Messages.RESOURCE_NOT_FOUND
+                                + ": Index: "
+                                + indexName
+                                + " not found for table: "
+                                + table.name()));
+    }
+
+    /** To disable what is disabled needs no change, so it works below feature level 9 too. */
+    public static void update(UpdateContributorInsightsRequest request, OperationContext context) {
+        find(
+                context,
+                request.tableName(),
+                table -> {
+                    ContributorInsightsResponse present = described(table, request.indexName());
+                    if (request.mode().isEmpty() && present.mode().isEmpty()) {
+                        context.answer(present);
+                        return;
+                    }
+                    TableChange change =
+                            new TableChange.InsightsSetting(
+                                    request.indexName().orElse(Insights.OF_TABLE), request.mode());
+                    ControlPlane.call(
+                            context,
+                            new AdminRequest.UpdateTable(context.accountId(), table.name(), change),
+                            _ ->
+                                    context.answer(
+                                            new ContributorInsightsResponse(
+                                                    table.name(),
+                                                    request.indexName(),
+                                                    request.mode().isPresent()
+                                                            ? Status.ENABLING
+                                                            : Status.DISABLING,
+                                                    request.mode().or(present::mode),
+                                                    Optional.empty())));
+                });
+    }
+
+    /** Returns the table with the setting changed. */
+    static TableDescriptor changed(
+            TableDescriptor table, TableChange.InsightsSetting change, long nowMillis) {
+        String name = checked(table, change.indexName());
+        if (change.mode().isPresent()
+                && table.schema().index(name).orElse(null) instanceof SecondaryIndex.Global index
+                && index.state().status() == IndexStatus.DELETING) {
+            throw notFound(table, name);
+        }
+        Optional<Insights> present = Optional.ofNullable(table.settings().insights().get(name));
+        if (present.map(Insights::mode).equals(change.mode())) {
+            return table;
+        }
+        Insights wanted = change.mode().map(mode -> new Insights(mode, nowMillis)).orElse(null);
+        return table.withSettings(table.settings().withInsights(name, wanted));
+    }
+
+    public static void list(ListContributorInsightsRequest request, OperationContext context) {
+        String after = request.nextToken().orElse("");
+        int limit = request.maxResults();
+        if (request.tableName().isPresent()) {
+            find(
+                    context,
+                    request.tableName().get(),
+                    table -> answer(InsightsSummary.page(Stream.of(table), after, limit), context));
+        } else {
+            context.callAdmin(
+                    new AdminRequest.ListInsights(context.accountId(), after, limit),
+                    response -> answer(response, context));
+        }
+    }
+
+    private static void answer(AdminResponse response, OperationContext context) {
+        switch (response) {
+            case AdminResponse.InsightsList(var summaries, boolean more) ->
+                    context.answer(
+                            new ListContributorInsightsResponse(
+                                    summaries,
+                                    more
+                                            ? Optional.of(summaries.getLast().position())
+                                            : Optional.empty()));
+            case AdminResponse.Failed(ApiError error) -> context.fail(error);
+            default -> ControlPlane.unexpected(context, response);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.stator.core.metering;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.Consumption;
+import dev.stator.core.wire.Consumption.KeyText;
+import dev.stator.core.wire.Consumption.Measure;
+import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.model.table.Insights;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MeterBookTest {
+    private final MeterBook book = new MeterBook();
+
+    private static Reading written(String table, double units) {
+        Reading reading = new Reading(new Resource("1", table, ""));
+        reading.units().consume(Access.WRITE, units);
+        return reading;
+    }
+
+    private static Reading withKey(Reading reading) {
+        KeySketch<KeyText> sketch = new KeySketch<>();
+        sketch.add(new KeyText("k", Optional.empty()), 3);
+        reading.noteKeys(
+                Insights.Mode.ACCESSED_AND_THROTTLED_KEYS, Map.of(Measure.ACCESSED_KEYS, sketch));
+        return reading;
+    }
+
+    private AdminResponse.Consumed recent(int seconds, long atMillis) {
+        return book.recent(
+                new AdminRequest.DescribeConsumption(Optional.empty(), Optional.empty(), seconds),
+                1,
+                atMillis);
+    }
+
+    private double totalOf(String table) {
+        return book.totals().stream()
+                .filter(total -> total.resource().table().equals(table))
+                .mapToDouble(total -> total.units().consumed(Access.WRITE))
+                .sum();
+    }
+
+    @Test
+    void recentCountsEndAndTotalsStay() {
+        book.add(List.of(written("a", 1)), 5_000);
+        book.add(List.of(written("a", 2)), 55_000);
+
+        assertThat(recent(60, 69_000).millis()).isEqualTo(69_000);
+        assertThat(recent(60, 69_000).resources().getFirst().writes().consumed()).isEqualTo(3);
+        assertThat(recent(10, 69_000).resources().getFirst().writes().consumed()).isEqualTo(2);
+        assertThat(recent(60, 120_000).resources()).isEmpty();
+        assertThat(totalOf("a")).isEqualTo(3);
+    }
+
+    @Test
+    void tablesBeyondTheBoundCountAsOthersUntilAnIdleOneGivesWay() {
+        for (int i = 0; i < Readings.RESOURCES_MAX + 5; i++) {
+            book.add(List.of(written("t" + i, 1)), 0);
+        }
+        assertThat(book.totals()).hasSize(Readings.RESOURCES_MAX + 1);
+        assertThat(totalOf("(others)")).isEqualTo(5);
+        assertThat(recent(60, 0).resources().getFirst().table()).isEqualTo("(others)");
+
+        book.add(List.of(written("t0", 1), written("late", 7)), MeterBook.IDLE_MILLIS);
+
+        assertThat(List.of(totalOf("t0"), totalOf("t1"), totalOf("late")))
+                .containsExactly(2.0, 0.0, 7.0);
+    }
+
+    @Test
+    void keysBeyondTheBoundLeaveTheirCountAsTheFloor() {
+        for (int i = 0; i <= Readings.RESOURCES_WITH_KEYS_MAX; i++) {
+            book.add(List.of(withKey(written("t" + i, 1_000 - i))), 0);
+        }
+        List<Consumption> all = recent(60, 0).resources();
+
+        assertThat(all.getFirst().rankings().getFirst().keys()).hasSize(1);
+        assertThat(all.getLast().rankings())
+                .containsExactly(new Consumption.Ranking(Measure.ACCESSED_KEYS, 3, List.of()));
+    }
+}
