@@ -252,7 +252,7 @@ class MeteringTest {
                                         .projectionExpression("colour")
                                         .returnConsumedCapacity(INDEXES))
                         .consumedCapacity());
-        // The range of this page is empty, so no partition is asked.
+
         all.add(
                 client.query(query ->
                                 query.tableName(table)
@@ -263,16 +263,16 @@ class MeteringTest {
                                                         AttributeValue.fromS("a"),
                                                         ":two",
                                                         AttributeValue.fromS("2")))
-                                        .exclusiveStartKey(key("a", "2"))
                                         .returnConsumedCapacity(INDEXES))
                         .consumedCapacity());
+        // The rest of a part is an empty range, for which no partition is asked.
         String token = null;
         do {
             String start = token;
             var page =
                     client.executeStatement(select ->
                             select.statement(
-                                            "SELECT * FROM \"%s\" WHERE pk IN ['c', 'd']"
+                                            "SELECT * FROM \"%s\" WHERE pk IN ['c', 'd'] AND sk <= '1'"
                                                     .formatted(table))
                                     .limit(1)
                                     .nextToken(start)

@@ -44,6 +44,7 @@ class CapacityTest {
         LoadedTable table = new LoadedTable(SEED, 3, capped);
         table.create(Optional.empty());
         int partitions = table.table().partitions().size();
+        table.cluster().splitUpTo(2 * partitions);
         table.writeItemsOf(2);
         table.heatFirstPartition(1);
         table.offer(42, 50);
