@@ -348,7 +348,8 @@ class MeteringTest {
 
         insights("keys", null, ContributorInsightsAction.DISABLE);
         client.putItem(put -> put.tableName("keys").item(item("late", "1", 10)));
-        assertThat(keys(counted("keys", ""), "AccessedKeys")).isEmpty();
+        assertThat(keys(counted("keys", ""), "AccessedKeys"))
+                .noneMatch(key -> key.startsWith("late"));
     }
 
     @Test

@@ -42,6 +42,9 @@ public final class MeterBook {
         long window = wallMillis / WINDOW_MILLIS;
         windows.keySet().removeIf(number -> number < window - WINDOWS || number > window);
         for (Reading reading : readings) {
+            if (reading.resource().isOfProbes()) {
+                continue;
+            }
             windows.computeIfAbsent(window, _ -> new Readings()).add(reading);
             totalOf(reading.resource(), wallMillis).addCounts(reading);
         }

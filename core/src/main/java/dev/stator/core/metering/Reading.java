@@ -117,15 +117,13 @@ public final class Reading {
     }
 
     /**
-     * Adds the keys of a later reading. If that has Contributor Insights disabled, all keys go.
+     * Adds the keys of another reading. A router that had no request since Contributor Insights was
+     * enabled has no mode, so an empty mode replaces none.
      *
      * @param keysMax so many are kept in each ranking
      */
     void addKeys(Reading later, int keysMax) {
-        insights = later.insights;
-        if (insights.isEmpty()) {
-            keys.clear();
-        }
+        insights = later.insights.isPresent() ? later.insights : insights;
         later.keys.forEach((measure, sketch) -> {
             KeySketch<KeyText> sum = keys.computeIfAbsent(measure, _ -> new KeySketch<>());
             sum.add(sketch);

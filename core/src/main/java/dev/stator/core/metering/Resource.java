@@ -1,5 +1,6 @@
 package dev.stator.core.metering;
 
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -12,6 +13,11 @@ import dev.stator.model.table.TableId;
 public record Resource(String accountId, String table, String index) {
     /** Stands for all that exceed a bound on the number of resources. No table has this name. */
     public static final Resource OTHERS = new Resource("", "(others)", "");
+
+    /** Returns whether the cluster itself owns the table, for its canaries. */
+    public boolean isOfProbes() {
+        return Waiter.accountOf(accountId) == Waiter.PROBES;
+    }
 
     /**
      * @param owner the identity of the table, or of one of its global indexes

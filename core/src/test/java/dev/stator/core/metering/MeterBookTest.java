@@ -73,6 +73,20 @@ class MeterBookTest {
     }
 
     @Test
+    void aRouterThatHasNotSeenTheSettingErasesNoKeys() {
+        book.add(List.of(withKey(written("a", 1)), written("a", 1)), 0);
+
+        assertThat(recent(60, 0).resources().getFirst().rankings().getFirst().keys()).hasSize(1);
+    }
+
+    @Test
+    void theTablesOfCanariesAreLeftOut() {
+        book.add(List.of(new Reading(new Resource("canary", "a", ""))), 0);
+
+        assertThat(book.totals()).isEmpty();
+    }
+
+    @Test
     void keysBeyondTheBoundLeaveTheirCountAsTheFloor() {
         for (int i = 0; i <= Readings.RESOURCES_WITH_KEYS_MAX; i++) {
             book.add(List.of(withKey(written("t" + i, 1_000 - i))), 0);

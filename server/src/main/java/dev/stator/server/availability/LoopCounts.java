@@ -4,8 +4,8 @@ import dev.stator.core.availability.Counts;
 import dev.stator.core.availability.Silence;
 import dev.stator.core.availability.Subject;
 import dev.stator.core.availability.SubjectCounts;
+import dev.stator.core.metering.RequestOutcome;
 import dev.stator.model.error.ThrottlingReason.Access;
-import dev.stator.server.metrics.RequestMeter.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,12 +51,12 @@ public final class LoopCounts {
     private long ticks;
     private long tickMillis = Long.MAX_VALUE;
 
-    public void countForService(Access access, Outcome outcome, long nanos) {
+    public void countForService(Access access, RequestOutcome outcome, long nanos) {
         count(service, access, outcome, nanos);
     }
 
     public void countForTable(
-            String account, String table, Access access, Outcome outcome, long nanos) {
+            String account, String table, Access access, RequestOutcome outcome, long nanos) {
         Map<String, Slot> ofAccount = accounts.get(account);
         Slot known = ofAccount == null ? null : ofAccount.get(table);
         count(orNew(known, account, table), access, outcome, nanos);
@@ -75,7 +75,7 @@ public final class LoopCounts {
         return slot;
     }
 
-    private void count(Slot slot, Access access, Outcome outcome, long nanos) {
+    private void count(Slot slot, Access access, RequestOutcome outcome, long nanos) {
         if (slot.counts.requests() == 0) {
             counted.add(slot);
         }
@@ -83,8 +83,8 @@ public final class LoopCounts {
                 .of(access)
                 .add(
                         1,
-                        outcome == Outcome.FAILED ? 1 : 0,
-                        outcome == Outcome.THROTTLED ? 1 : 0,
+                        outcome == RequestOutcome.FAILED ? 1 : 0,
+                        outcome == RequestOutcome.THROTTLED ? 1 : 0,
                         nanos);
     }
 

@@ -1,7 +1,6 @@
 package dev.stator.server.http;
 
 import dev.stator.model.error.ApiError;
-import dev.stator.server.metrics.RequestMeter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
@@ -15,19 +14,6 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
     private static final String SERVICE = "com.amazonaws.dynamodb.v20120810#";
     private static final String STREAMS = "com.amazonaws.dynamodb.streams.v20120810#";
     private static final String FRAMEWORK = "com.amazon.coral.service#";
-
-    /** How an answer of this error is counted. */
-    static RequestMeter.Outcome outcome(ApiError error) {
-        return switch (error) {
-            case ApiError.InternalServerError _, ApiError.ServiceUnavailable _ ->
-                    RequestMeter.Outcome.FAILED;
-            case ApiError.Throttling _,
-                    ApiError.RequestLimitExceeded _,
-                    ApiError.ProvisionedThroughputExceeded _ ->
-                    RequestMeter.Outcome.THROTTLED;
-            default -> RequestMeter.Outcome.REFUSED;
-        };
-    }
 
     static ErrorMapping of(ApiError error) {
         return switch (error) {

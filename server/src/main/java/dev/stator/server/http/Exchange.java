@@ -1,9 +1,9 @@
 package dev.stator.server.http;
 
+import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ApiError;
-import dev.stator.server.metrics.RequestMeter;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -70,16 +70,12 @@ final class Exchange extends MeasuredRequest {
     }
 
     /** Counts the answer; what names no operation is not counted. */
-    void count(RequestMeter.Outcome outcome) {
+    void count(RequestOutcome outcome) {
         if (operation != null) {
             long nanos = System.nanoTime() - receivedAtNanos;
             loop().meter().record(operation, outcome, nanos);
             boolean isTooLate = connection.hasInputEnded() && wasGivenUp(nanos);
-            measure(
-                    loop().counts(),
-                    operation,
-                    isTooLate ? RequestMeter.Outcome.FAILED : outcome,
-                    nanos);
+            measure(loop().counts(), operation, isTooLate ? RequestOutcome.FAILED : outcome, nanos);
         }
     }
 
@@ -180,7 +176,7 @@ final class Exchange extends MeasuredRequest {
     void discard() {
         long nanos = System.nanoTime() - receivedAtNanos;
         if (!answered.getAndSet(true) && operation != null && wasGivenUp(nanos)) {
-            measure(loop().counts(), operation, RequestMeter.Outcome.FAILED, nanos);
+            measure(loop().counts(), operation, RequestOutcome.FAILED, nanos);
         }
         if (response != null) {
             memory.giveBack(response.bodyBytes());

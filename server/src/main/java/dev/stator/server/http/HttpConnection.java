@@ -1,10 +1,10 @@
 package dev.stator.server.http;
 
+import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.http.Response.Connection;
-import dev.stator.server.metrics.RequestMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -294,14 +294,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             respond(exchange, HttpResponses.INTERNAL_ERROR);
             return;
         }
-        exchange.count(RequestMeter.Outcome.SUCCESS);
+        exchange.count(RequestOutcome.SUCCESS);
         respond(exchange, response);
     }
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
         exchange.endsWith(error);
-        exchange.count(ErrorMapping.outcome(error));
+        exchange.count(RequestOutcome.of(error));
         Overload.of(error).ifPresent(loop.meter()::refused);
         respond(exchange, server.responses().error(exchange, error, channel.alloc()));
     }

@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
 import dev.stator.core.operations.api.ExecuteStatementRequest;
@@ -10,7 +11,6 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.server.availability.LoopCounts;
 import dev.stator.server.availability.Measures;
-import dev.stator.server.metrics.RequestMeter.Outcome;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -82,10 +82,10 @@ abstract class MeasuredRequest {
     /**
      * A request that could not be authenticated or parsed counts only if the server is at fault.
      */
-    final void measure(LoopCounts counts, Operation operation, Outcome outcome, long nanos) {
+    final void measure(LoopCounts counts, Operation operation, RequestOutcome outcome, long nanos) {
         ApiRequest read = request;
         request = null;
-        if ((read == null && outcome != Outcome.FAILED)
+        if ((read == null && outcome != RequestOutcome.FAILED)
                 || operation.isForOperators()
                 || account.equals(Measures.UNCOUNTED_ACCOUNT)) {
             return;
@@ -95,7 +95,8 @@ abstract class MeasuredRequest {
         if (read == null || !OF_ITEMS.contains(operation)) {
             return;
         }
-        if (table == null && outcome == Outcome.FAILED) { // It was refused before any look-up.
+        if (table == null
+                && outcome == RequestOutcome.FAILED) { // It was refused before any look-up.
             read.tableNames().forEach(given -> uses(nameIn(given)));
         }
         if (table != null) {

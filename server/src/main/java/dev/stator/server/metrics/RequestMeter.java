@@ -1,5 +1,6 @@
 package dev.stator.server.metrics;
 
+import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.routing.Overload;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
@@ -19,14 +20,6 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * an answer costs two plain additions; anybody may read.
  */
 public final class RequestMeter {
-    /** How a request ended. */
-    public enum Outcome {
-        SUCCESS,
-        REFUSED,
-        THROTTLED,
-        FAILED
-    }
-
     /**
      * The first bucket is for what took no longer than 2^16 ns; each one after it is twice as wide.
      */
@@ -39,7 +32,7 @@ public final class RequestMeter {
     private static final double NANOS_PER_SECOND = 1e9;
 
     /** All there may be: nothing is added later, so anybody may look things up. */
-    private final Map<Operation, Map<Outcome, AtomicLongArray>> counts =
+    private final Map<Operation, Map<RequestOutcome, AtomicLongArray>> counts =
             new EnumMap<>(Operation.class);
 
     private final Map<Overload, AtomicLong> refusals = new EnumMap<>(Overload.class);
@@ -49,20 +42,20 @@ public final class RequestMeter {
             refusals.put(cause, new AtomicLong());
         }
         for (Operation operation : Operation.values()) {
-            Map<Outcome, AtomicLongArray> ofOperation = new EnumMap<>(Outcome.class);
-            for (Outcome outcome : Outcome.values()) {
+            Map<RequestOutcome, AtomicLongArray> ofOperation = new EnumMap<>(RequestOutcome.class);
+            for (RequestOutcome outcome : RequestOutcome.values()) {
                 ofOperation.put(outcome, new AtomicLongArray(BUCKETS + 1));
             }
             counts.put(operation, ofOperation);
         }
     }
 
-    private AtomicLongArray counts(Operation operation, Outcome outcome) {
+    private AtomicLongArray counts(Operation operation, RequestOutcome outcome) {
         return Objects.requireNonNull(Objects.requireNonNull(counts.get(operation)).get(outcome));
     }
 
     /** By the owning loop. */
-    public void record(Operation operation, Outcome outcome, long nanos) {
+    public void record(Operation operation, RequestOutcome outcome, long nanos) {
         AtomicLongArray ofKind = counts(operation, outcome);
         add(ofKind, bucket(nanos), 1);
         add(ofKind, SUM_NANOS, nanos);
@@ -93,7 +86,7 @@ public final class RequestMeter {
                         .name("stator_request_duration_seconds")
                         .help("From when a request was complete until it was answered.");
         for (Operation operation : Operation.values()) {
-            for (Outcome outcome : Outcome.values()) {
+            for (RequestOutcome outcome : RequestOutcome.values()) {
                 long[] sum = sum(meters, operation, outcome);
                 if (sum[SUM_NANOS] > 0) {
                     all.dataPoint(
@@ -110,7 +103,8 @@ public final class RequestMeter {
         return all.build();
     }
 
-    private static long[] sum(List<RequestMeter> meters, Operation operation, Outcome outcome) {
+    private static long[] sum(
+            List<RequestMeter> meters, Operation operation, RequestOutcome outcome) {
         long[] sum = new long[BUCKETS + 1];
         for (RequestMeter meter : meters) {
             AtomicLongArray counted = meter.counts(operation, outcome);

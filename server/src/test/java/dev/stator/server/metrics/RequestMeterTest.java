@@ -2,8 +2,8 @@ package dev.stator.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.Operation;
-import dev.stator.server.metrics.RequestMeter.Outcome;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
@@ -15,10 +15,10 @@ class RequestMeterTest {
     void allLoopsAreAddedUp() {
         RequestMeter one = new RequestMeter();
         RequestMeter other = new RequestMeter();
-        one.record(Operation.GET_ITEM, Outcome.SUCCESS, 1 << 16);
-        one.record(Operation.GET_ITEM, Outcome.SUCCESS, (1 << 16) + 1);
-        other.record(Operation.GET_ITEM, Outcome.SUCCESS, TimeUnit.MINUTES.toNanos(1));
-        other.record(Operation.GET_ITEM, Outcome.THROTTLED, 1);
+        one.record(Operation.GET_ITEM, RequestOutcome.SUCCESS, 1 << 16);
+        one.record(Operation.GET_ITEM, RequestOutcome.SUCCESS, (1 << 16) + 1);
+        other.record(Operation.GET_ITEM, RequestOutcome.SUCCESS, TimeUnit.MINUTES.toNanos(1));
+        other.record(Operation.GET_ITEM, RequestOutcome.THROTTLED, 1);
 
         List<HistogramDataPointSnapshot> points =
                 RequestMeter.snapshot(List.of(one, other)).getDataPoints();

@@ -15,16 +15,18 @@ import dev.stator.model.table.TableSchema;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds what the writes of one request to a table consume.
- *
- * <p>The leader tells the units of the indexes. Below feature level 9 it cannot, so the request
- * fetches both images of the item, and the router applies the leader's rule to them. The images are
- * also fetched while Contributor Insights counts the keys of a global index.
- *
- * @param needsImages whether the write must ask for the item as it was and as it is then
- */
-public record WriteCost(TableDescriptor table, boolean needsImages) {
+/** How a request finds what a write consumes in the indexes of its table. */
+public enum WriteCost {
+    /** The leader's answer has the units. */
+    TOLD,
+
+    /**
+     * The write fetches both images of the item, and the router applies the leader's rule to them.
+     * Below feature level 9 the leader cannot tell the units. The images are also needed while
+     * Contributor Insights counts the keys of a global index.
+     */
+    FROM_IMAGES;
+
     public static WriteCost of(
             OperationContext context, TableDescriptor table, ReturnConsumedCapacity asked) {
         TableSchema schema = table.schema();
@@ -32,14 +34,19 @@ public record WriteCost(TableDescriptor table, boolean needsImages) {
                 asked != ReturnConsumedCapacity.NONE
                         && !context.leadersCountIndexes()
                         && !(schema.localIndexes().isEmpty() && schema.globalIndexes().isEmpty());
-        return new WriteCost(table, routerCounts || Meter.countsKeysOfIndexes(table));
+        return routerCounts || Meter.countsKeysOfIndexes(table) ? FROM_IMAGES : TOLD;
+    }
+
+    public boolean needsImages() {
+        return this == FROM_IMAGES;
     }
 
     /**
      * @param change empty for the condition check of a transaction
      */
-    public Charge charge(Optional<Change> change, Written written, WriteKind kind) {
-        if (!needsImages || change.isEmpty()) {
+    public Charge charge(
+            TableDescriptor table, Optional<Change> change, Written written, WriteKind kind) {
+        if (this == TOLD || change.isEmpty()) {
             return Charge.ofWrite(written, kind);
         }
         Item after = written.imageAfter(change.get()).orElse(null);

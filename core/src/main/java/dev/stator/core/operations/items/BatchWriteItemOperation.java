@@ -201,7 +201,10 @@ public final class BatchWriteItemOperation {
                                         write,
                                         written,
                                         cost.charge(
-                                                Optional.of(change), written, WriteKind.STANDARD));
+                                                write.table,
+                                                Optional.of(change),
+                                                written,
+                                                WriteKind.STANDARD));
                         case Outcome.Served(
                                         PartitionResponse.Refused(ApiError error, int ignored)) ->
                                 refused(error);

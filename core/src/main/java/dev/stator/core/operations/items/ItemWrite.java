@@ -170,7 +170,7 @@ public final class ItemWrite {
         if (returns.consumedCapacity() == ReturnConsumedCapacity.NONE) {
             return Optional.empty();
         }
-        Charge charge = cost.charge(Optional.of(change), written, WriteKind.STANDARD);
+        Charge charge = cost.charge(table, Optional.of(change), written, WriteKind.STANDARD);
         return CapacityReport.of(returns.consumedCapacity(), CapacityReport.of(reference, charge));
     }
 }

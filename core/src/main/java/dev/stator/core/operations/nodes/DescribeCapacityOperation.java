@@ -9,6 +9,7 @@ import dev.stator.core.operations.context.OperationContext.NodeAnswer;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Consumption;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ public final class DescribeCapacityOperation {
                 told.resources().forEach(resource -> sum.add(Reading.of(resource)));
             }
         }
-        if (processes.isEmpty()) {
+        if (processes.isEmpty() || refusal.equals(FeatureLevel.NO_INSIGHTS_YET)) {
             context.fail(refusal);
             return;
         }

@@ -137,7 +137,12 @@ public final class TransactedWrites {
         for (int i = 0; i < written.size(); i++) {
             BoundWrite write = asked.writes().get(i);
             Charge charge =
-                    costs.get(i).charge(write.change(), written.get(i), WriteKind.TRANSACTIONAL);
+                    costs.get(i)
+                            .charge(
+                                    write.table(),
+                                    write.change(),
+                                    written.get(i),
+                                    WriteKind.TRANSACTIONAL);
             consumed.add(CapacityReport.of(write.reference(), charge));
         }
         return consumed.report(asked.returnConsumedCapacity());
