@@ -31,6 +31,7 @@ import dev.stator.core.operations.api.GetRecordsRequest;
 import dev.stator.core.operations.api.GetResourcePolicyRequest;
 import dev.stator.core.operations.api.GetShardIteratorRequest;
 import dev.stator.core.operations.api.ImportTableRequest;
+import dev.stator.core.operations.api.InsightsRequest;
 import dev.stator.core.operations.api.ListAlarmsRequest;
 import dev.stator.core.operations.api.ListContributorInsightsRequest;
 import dev.stator.core.operations.api.ListEventsRequest;
@@ -48,10 +49,12 @@ import dev.stator.core.operations.api.PutResourcePolicyRequest;
 import dev.stator.core.operations.api.QueryRequest;
 import dev.stator.core.operations.api.RemoveNodeRequest;
 import dev.stator.core.operations.api.ReplaceNodeRequest;
+import dev.stator.core.operations.api.ResourceRequest;
 import dev.stator.core.operations.api.RestoreArchivedTableRequest;
 import dev.stator.core.operations.api.RestoreClusterRequest;
 import dev.stator.core.operations.api.RestoreTableToPointInTimeRequest;
 import dev.stator.core.operations.api.ScanRequest;
+import dev.stator.core.operations.api.StreamsRequest;
 import dev.stator.core.operations.api.TagResourceRequest;
 import dev.stator.core.operations.api.TransactGetItemsRequest;
 import dev.stator.core.operations.api.TransactWriteItemsRequest;
@@ -157,30 +160,17 @@ public final class Operations {
             case ReplaceNodeRequest replace -> NodeOperations.replace(replace, context);
             case RemoveNodeRequest remove -> NodeOperations.remove(remove, context);
             case ListTablesRequest list -> ListTablesOperation.start(list, context);
-            case TagResourceRequest tag -> TagResourceOperation.start(tag, context);
-            case UntagResourceRequest untag -> UntagResourceOperation.start(untag, context);
-            case ListTagsOfResourceRequest list -> ListTagsOfResourceOperation.start(list, context);
-            case PutResourcePolicyRequest put -> PutResourcePolicyOperation.start(put, context);
-            case GetResourcePolicyRequest get -> GetResourcePolicyOperation.start(get, context);
-            case DeleteResourcePolicyRequest delete ->
-                    DeleteResourcePolicyOperation.start(delete, context);
+            case ResourceRequest about -> startResource(about, context);
             case DescribeLimitsRequest describe -> DescribeLimitsOperation.start(context);
             case DescribeEndpointsRequest describe ->
                     DescribeEndpointsOperation.start(describe, context);
             case DescribeCapacityRequest describe ->
                     DescribeCapacityOperation.start(describe, context);
-            case DescribeContributorInsightsRequest describe ->
-                    InsightsOperations.describe(describe, context);
-            case ListContributorInsightsRequest list -> InsightsOperations.list(list, context);
-            case UpdateContributorInsightsRequest update ->
-                    InsightsOperations.update(update, context);
+            case InsightsRequest about -> startInsights(about, context);
             case DescribeTimeToLiveRequest describe ->
                     DescribeTimeToLiveOperation.start(describe, context);
             case UpdateTimeToLiveRequest update -> UpdateTimeToLiveOperation.start(update, context);
-            case ListStreamsRequest list -> ListStreamsOperation.start(list, context);
-            case DescribeStreamRequest describe -> DescribeStreamOperation.start(describe, context);
-            case GetShardIteratorRequest get -> GetShardIteratorOperation.start(get, context);
-            case GetRecordsRequest get -> GetRecordsOperation.start(get, context);
+            case StreamsRequest about -> startStreams(about, context);
             case UnbuiltRequest unbuilt -> UnbuiltOperations.start(unbuilt, context);
             case DescribeContinuousBackupsRequest describe ->
                     ContinuousBackups.describe(describe, context);
@@ -197,6 +187,37 @@ public final class Operations {
             case BackupRequest about -> BackupOperations.start(about, context);
             case ListJobsRequest _ -> JobOperations.list(context);
             case CancelJobRequest cancel -> JobOperations.cancel(cancel, context);
+        }
+    }
+
+    private static void startInsights(InsightsRequest request, OperationContext context) {
+        switch (request) {
+            case DescribeContributorInsightsRequest describe ->
+                    InsightsOperations.describe(describe, context);
+            case ListContributorInsightsRequest list -> InsightsOperations.list(list, context);
+            case UpdateContributorInsightsRequest update ->
+                    InsightsOperations.update(update, context);
+        }
+    }
+
+    private static void startStreams(StreamsRequest request, OperationContext context) {
+        switch (request) {
+            case ListStreamsRequest list -> ListStreamsOperation.start(list, context);
+            case DescribeStreamRequest describe -> DescribeStreamOperation.start(describe, context);
+            case GetShardIteratorRequest get -> GetShardIteratorOperation.start(get, context);
+            case GetRecordsRequest get -> GetRecordsOperation.start(get, context);
+        }
+    }
+
+    private static void startResource(ResourceRequest request, OperationContext context) {
+        switch (request) {
+            case TagResourceRequest tag -> TagResourceOperation.start(tag, context);
+            case UntagResourceRequest untag -> UntagResourceOperation.start(untag, context);
+            case ListTagsOfResourceRequest list -> ListTagsOfResourceOperation.start(list, context);
+            case PutResourcePolicyRequest put -> PutResourcePolicyOperation.start(put, context);
+            case GetResourcePolicyRequest get -> GetResourcePolicyOperation.start(get, context);
+            case DeleteResourcePolicyRequest delete ->
+                    DeleteResourcePolicyOperation.start(delete, context);
         }
     }
 }

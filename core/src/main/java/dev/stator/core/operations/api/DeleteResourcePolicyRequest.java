@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Takes the policy of a table away. */
 public record DeleteResourcePolicyRequest(String resourceArn, Optional<String> expectedRevisionId)
-        implements ApiRequest {
+        implements ResourceRequest {
     @Override
     public List<String> tableNames() {
         return List.of(resourceArn);

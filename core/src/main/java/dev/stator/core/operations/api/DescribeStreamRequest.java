@@ -15,7 +15,7 @@ public record DescribeStreamRequest(
         int limit,
         Optional<String> exclusiveStartShardId,
         Optional<String> childrenOf)
-        implements ApiRequest {
+        implements StreamsRequest {
     /** What is taken where the request names none, and the most that it may name. */
     public static final int MAX_LIMIT = 100;
 

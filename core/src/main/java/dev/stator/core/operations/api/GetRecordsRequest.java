@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param limit records at most
  */
-public record GetRecordsRequest(String shardIterator, int limit) implements ApiRequest {
+public record GetRecordsRequest(String shardIterator, int limit) implements StreamsRequest {
     /** What is taken where the request names none, and the most that it may name. */
     public static final int MAX_LIMIT = 1_000;
 

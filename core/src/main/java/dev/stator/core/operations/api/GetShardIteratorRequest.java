@@ -15,7 +15,7 @@ public record GetShardIteratorRequest(
         ShardIteratorType shardIteratorType,
         Optional<String> sequenceNumber,
         OptionalLong timestampMillis)
-        implements ApiRequest {
+        implements StreamsRequest {
     @Override
     public List<String> tableNames() {
         return List.of();

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** Asks where Contributor Insights is enabled. */
 public record ListContributorInsightsRequest(
         Optional<String> tableName, Optional<String> nextToken, int maxResults)
-        implements ApiRequest {
+        implements InsightsRequest {
     public static final int RESULTS_MAX = 100;
 
     @Override

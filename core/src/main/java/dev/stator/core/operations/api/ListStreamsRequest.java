@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public record ListStreamsRequest(
         Optional<String> tableName, Optional<String> exclusiveStartStreamArn, int limit)
-        implements ApiRequest {
+        implements StreamsRequest {
     /** What is taken where the request names none, and the most that it may name. */
     public static final int MAX_LIMIT = 100;
 

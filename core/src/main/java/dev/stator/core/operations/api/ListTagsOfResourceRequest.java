@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Lists the tags of a resource. */
 public record ListTagsOfResourceRequest(String resourceArn, Optional<String> nextToken)
-        implements ApiRequest {
+        implements ResourceRequest {
     @Override
     public List<String> tableNames() {
         return List.of(resourceArn);

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public record PutResourcePolicyRequest(
         String resourceArn, PolicyDocument policy, Optional<String> expectedRevisionId)
-        implements ApiRequest {
+        implements ResourceRequest {
     @Override
     public List<String> tableNames() {
         return List.of(resourceArn);

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Enables Contributor Insights in a mode, or disables it if there is none. */
 public record UpdateContributorInsightsRequest(
         String tableName, Optional<String> indexName, Optional<Insights.Mode> mode)
-        implements ApiRequest {
+        implements InsightsRequest {
     @Override
     public List<String> tableNames() {
         return List.of(tableName);
