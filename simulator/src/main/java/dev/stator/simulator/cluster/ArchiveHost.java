@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** What the threads that use the archive need of their run of a node. */
-interface ArchiveHost {
+interface ArchiveHost extends ProcessTime {
     NodeId id();
 
     Simulation simulation();
@@ -21,12 +21,7 @@ interface ArchiveHost {
 
     NodeClock clock();
 
-    long clockNanos();
-
     long wallClockMillis();
-
-    /** Runs the action later, unless the run has ended by then. */
-    void after(long realNanos, Runnable action);
 
     /** Runs the action when the store has the batches given so far, and no later ones. */
     void afterBatches(Runnable action);

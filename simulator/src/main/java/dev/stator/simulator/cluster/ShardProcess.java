@@ -265,8 +265,15 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
         if (model != null
                 && envelope.message() instanceof Message.PartitionCall call
                 && call.hasDeadline()) {
-            processor =
-                    processor != null ? processor : new ShardProcessor(process, model, this::take);
+            if (processor == null) {
+                processor =
+                        new ShardProcessor(
+                                process,
+                                process.node().simulation().split(),
+                                model,
+                                process.node().cluster().network()::send,
+                                this::take);
+            }
             processor.arriving(envelope, call);
         } else {
             take(envelope);

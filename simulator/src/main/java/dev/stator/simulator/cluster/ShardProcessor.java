@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 final class ShardProcessor {
     private record CallName(Address caller, long callId) {}
 
-    private final NodeProcess process;
+    private final ProcessTime process;
     private final CostModel model;
     private final Consumer<Envelope> shard;
     private final SplittableRandom random;
@@ -31,12 +31,17 @@ final class ShardProcessor {
 
     private boolean isBusy;
 
-    ShardProcessor(NodeProcess process, CostModel model, Consumer<Envelope> shard) {
+    ShardProcessor(
+            ProcessTime process,
+            SplittableRandom random,
+            CostModel model,
+            Consumer<Envelope> send,
+            Consumer<Envelope> shard) {
         this.process = process;
         this.model = model;
         this.shard = shard;
-        this.random = process.node().simulation().split();
-        this.queue = new ClientCalls(Integer.MAX_VALUE, process.node().cluster().network()::send);
+        this.random = random;
+        this.queue = new ClientCalls(Integer.MAX_VALUE, send);
     }
 
     void arriving(Envelope envelope, PartitionCall call) {

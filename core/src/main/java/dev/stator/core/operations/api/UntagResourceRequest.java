@@ -3,7 +3,8 @@ package dev.stator.core.operations.api;
 import java.util.List;
 
 /** Takes tags from a resource. */
-public record UntagResourceRequest(String resourceArn, List<String> tagKeys) implements ResourceRequest {
+public record UntagResourceRequest(String resourceArn, List<String> tagKeys)
+        implements ResourceRequest {
     public UntagResourceRequest {
         tagKeys = List.copyOf(tagKeys);
     }
