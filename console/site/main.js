@@ -63,7 +63,7 @@ function Frame({ operates }) {
         <button type="button" class="menu" aria-expanded=${showsMenu} onClick=${() => setShowsMenu(!showsMenu)}>Menu</button>
       </header>
       <nav aria-label="Pages" onClick=${() => setShowsMenu(false)}>
-        ${links('Data', DATA_PAGES, page)} ${links('Cluster', clusterPages, page)}
+        ${links('Cluster', clusterPages, page)} ${links('Data', DATA_PAGES, page)}
       </nav>
       <${Account} />
     </aside>

@@ -109,6 +109,8 @@ interface DataAnswers {
   DescribeContinuousBackups: { ContinuousBackupsDescription: { PointInTimeRecoveryDescription: Recovery } };
   UpdateContinuousBackups: object;
   RestoreTableToPointInTime: object;
+  DescribeContributorInsights: { ContributorInsightsStatus: string };
+  UpdateContributorInsights: object;
   ListBackups: { BackupSummaries: BackupSummary[]; LastEvaluatedBackupArn?: string };
   CreateBackup: object;
   DeleteBackup: object;

@@ -1,13 +1,14 @@
 // The settings of a table.
+import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/client.js';
 import { indexesOf } from '../items/search.js';
 import { dialog } from '../ui/dialog.js';
 import { bytes, count, time, visible, words } from '../ui/format.js';
 import { grid } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
+import { useAction, useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, card, facts, field, input, shown, status } from '../ui/parts.js';
+import { button, card, facts, failure, field, input, shown, status } from '../ui/parts.js';
 import { billing, keySummary } from './table.js';
 
 /** @param {Table} table @returns {import('../ui/grid.js').Column<Index>[]} */
@@ -25,6 +26,18 @@ const indexColumns = (table) => [
   { title: 'Size', kind: 'number', cell: (index) => bytes(index.IndexSizeBytes) },
 ];
 
+/** @param {{TableName: string}} props */
+function Insights({ TableName }) {
+  const insights = useLoad(() => call('DescribeContributorInsights', { TableName }), []);
+  const action = useAction();
+  return shown(insights, ({ ContributorInsightsStatus }) => {
+    const isOn = ContributorInsightsStatus.startsWith('ENABL');
+    const request = { TableName, ContributorInsightsAction: isOn ? 'DISABLE' : 'ENABLE' };
+    const turn = () => action.run(() => call('UpdateContributorInsights', request).then(insights.reload));
+    return html`${isOn ? 'On' : 'Off'} · <button type="button" class="link" onClick=${turn}>Turn ${isOn ? 'off' : 'on'}</button>${failure(action.error)}`;
+  });
+}
+
 /** @param {import('./table.js').TabProps} props */
 export default function Details({ table }) {
   const { TableName, TableArn, StreamSpecification: stream } = table;
@@ -38,6 +51,7 @@ export default function Details({ table }) {
     ['Capacity', billing(table)],
     ['Stream', stream?.StreamEnabled ? words(stream.StreamViewType) : 'Off'],
     ['Time to live', shown(expiry, ({ TimeToLiveDescription: { AttributeName } }) => visible(AttributeName ?? 'Off'))],
+    ['Counting of hot keys', h(Insights, { TableName })],
     ['Deletion protection', table.DeletionProtectionEnabled ? 'On' : 'Off'],
     [
       'Tags',

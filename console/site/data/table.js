@@ -13,6 +13,9 @@ import { empty, heading, shown, status } from '../ui/parts.js';
 /** @type {{name: string, title: string, load: () => Promise<{default: import('preact').FunctionComponent<TabProps>}>}[]} */
 const TABS = [
   { name: 'items', title: 'Items', load: () => import('./items.js') },
+  { name: 'stream', title: 'Stream', load: () => import('./stream.js') },
+  { name: 'files', title: 'Import and export', load: () => import('./transfer.js') },
+  { name: 'backups', title: 'Backups', load: () => import('./recovery.js') },
   { name: 'details', title: 'Details', load: () => import('./details.js') },
 ];
 
@@ -53,7 +56,7 @@ export function TablePage({ name, tab = TABS[0].name }) {
     ${shown(table, (described) =>
       described.TableStatus === 'CREATING' && current.name !== 'details'
         ? empty('The table is being created. This page opens when it is ready.')
-        : shown(module, (loaded) => h(loaded.default, { table: described, onChange: table.reload })),
+        : shown(module, (loaded) => h(loaded.default, { key: current.name, table: described, onChange: table.reload })),
     )}
   `;
 }

@@ -14,7 +14,7 @@ export const valueCell = (value) =>
  * Shows a column for each attribute: the keys first, then the others by name.
  * @param {Item[]} items
  * @param {string[]} keys
- * @param {(item: Item) => void} open
+ * @param {((item: Item) => void) | undefined} open
  * @param {string} whenEmpty
  */
 export function itemGrid(items, keys, open, whenEmpty) {
@@ -28,8 +28,8 @@ export function itemGrid(items, keys, open, whenEmpty) {
   const opener = {
     title: html`<span class="hidden">Open</span>`,
     cell: (/** @type {Item} */ item) =>
-      html`<button type="button" class="link" onClick=${() => open(item)}>Open</button>`,
+      html`<button type="button" class="link" onClick=${() => open?.(item)}>Open</button>`,
   };
-  return html`<div class="items">${grid([opener, ...columns], items, whenEmpty)}</div>
+  return html`<div class=${open && 'items'}>${grid(open ? [opener, ...columns] : columns, items, whenEmpty)}</div>
     ${names.length > COLUMNS_MAX && notice(`${COLUMNS_MAX} of ${count(names.length)} attributes have a column. Open an item to see all of it.`)}`;
 }

@@ -28,7 +28,9 @@ export function useLoad(load, inputs, everyMillis) {
         setState((last) => ({ value: last.subject === subject ? last.value : undefined, subject, ...news }));
       }
     };
-    load(abort.signal, (value) => update({ value })).then(
+    // A part of the value is better than nothing, and worse than all of the last one.
+    const isFirst = state.subject !== subject || state.value === undefined;
+    load(abort.signal, (value) => isFirst && update({ value })).then(
       (value) => update({ value, round }),
       (error) => update({ error, round }),
     );

@@ -228,6 +228,7 @@ class AccountsTest {
                     ListNodes      | {}                            | "State":"ACTIVE"
                     ListGroups     | {}                            | "Groups":[
                     ListPartitions | {}                            | "Partitions":[
+                    DescribeHeat   | {}                            | "Rows":[
                     ListScrubs     | {}                            | "Overdue":false
                     DescribeArchive | {}                           | "Findings":[
                     ConfigureThrottling | {}                       | "Mode":"off"

@@ -17,6 +17,7 @@ import dev.stator.core.operations.api.DescribeCapacityRequest;
 import dev.stator.core.operations.api.DescribeContinuousBackupsRequest;
 import dev.stator.core.operations.api.DescribeContributorInsightsRequest;
 import dev.stator.core.operations.api.DescribeEndpointsRequest;
+import dev.stator.core.operations.api.DescribeHeatRequest;
 import dev.stator.core.operations.api.DescribeLimitsRequest;
 import dev.stator.core.operations.api.DescribeStreamRequest;
 import dev.stator.core.operations.api.DescribeTableRequest;
@@ -147,6 +148,7 @@ public final class Operations {
             case UpdateTableRequest update -> UpdateTableOperation.start(update, context);
             case DeleteTableRequest delete -> DeleteTableOperation.start(delete, context);
             case ListNodesRequest list -> NodeOperations.list(list, context);
+            case DescribeHeatRequest heat -> NodeOperations.describe(heat, context);
             case ListPartitionsRequest list -> NodeOperations.list(list, context);
             case ListScrubsRequest list -> NodeOperations.list(list, context);
             case ListGroupsRequest list -> NodeOperations.list(list, context);

@@ -98,6 +98,9 @@ public sealed interface AdminMessage extends Message {
          */
         record ListPartitions(long after) implements AboutNodes, ReadOnly {}
 
+        /** Asks for a heat map that reaches so far back. An empty account or table is any. */
+        record DescribeHeat(String accountId, String table, int seconds) implements AboutNodes, ReadOnly {}
+
         /** Asks what has become of nodes and groups lately. */
         record ListEvents() implements AboutNodes, ReadOnly {}
 
@@ -529,6 +532,8 @@ public sealed interface AdminMessage extends Message {
                 groups = List.copyOf(groups);
             }
         }
+
+        record Heat(HeatMap map) implements OfNodes {}
 
         record Partitions(List<PartitionReport> partitions, boolean more) implements OfNodes {
             public Partitions {

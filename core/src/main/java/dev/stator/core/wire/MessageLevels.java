@@ -248,6 +248,7 @@ final class MessageLevels {
                     FeatureLevel.THROTTLING;
             case AdminRequest.DescribeConsumption _, AdminRequest.ListInsights _ ->
                     FeatureLevel.THROTTLING;
+            case AdminRequest.DescribeHeat _ -> FeatureLevel.HEAT_MAP;
             case AdminRequest.ListPartitions _ -> SPLITS;
             case AdminRequest.DescribeStreamShards _ -> PARTITIONS_APART;
             case AdminRequest.ListStreamTags _,
@@ -296,6 +297,7 @@ final class MessageLevels {
             case AdminResponse.Nodes _ -> MEMBERS_CHANGE;
             case AdminResponse.NodeAdded _, AdminResponse.Groups _, AdminResponse.Events _ ->
                     NODES_JOIN;
+            case AdminResponse.Heat _ -> FeatureLevel.HEAT_MAP;
             case AdminResponse.Partitions _ -> SPLITS;
             case AdminResponse.Recovery _, AdminResponse.ClusterPlan _, AdminResponse.Jobs _ ->
                     FeatureLevel.RESTORES;

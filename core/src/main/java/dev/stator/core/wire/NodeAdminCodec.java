@@ -20,6 +20,7 @@ final class NodeAdminCodec {
     private static final int DESCRIBE_REPLICAS = 25;
     private static final int NOTE_EVENT = 26;
     private static final int DESCRIBE_SCRUBS = 27;
+    private static final int DESCRIBE_HEAT = 130;
     private static final int NODES = 9;
     private static final int NODE_ADDED = 10;
     private static final int GROUPS = 11;
@@ -29,6 +30,7 @@ final class NodeAdminCodec {
     private static final int REPLICA_COUNTS = 18;
     private static final int REPLICAS = 19;
     private static final int SCRUBS = 20;
+    private static final int HEAT = 130;
 
     private NodeAdminCodec() {}
 
@@ -46,6 +48,12 @@ final class NodeAdminCodec {
             }
             case AdminRequest.ToEachWatch question -> WatchCodec.write(writer, question);
             case AdminRequest.DescribeConsumption asked -> ConsumptionCodec.write(writer, asked);
+            case AdminRequest.DescribeHeat(var accountId, var table, int seconds) -> {
+                writer.writeByte(DESCRIBE_HEAT);
+                writer.writeString(accountId);
+                writer.writeString(table);
+                writer.writeVarint(seconds);
+            }
             case AdminRequest.ListEvents _ -> writer.writeByte(LIST_EVENTS);
             case AdminRequest.CountReplicas _ -> writer.writeByte(COUNT_REPLICAS);
             case AdminRequest.DescribeScrubs(var groups, var order) -> {
@@ -89,6 +97,7 @@ final class NodeAdminCodec {
             case LIST_PARTITIONS -> new AdminRequest.ListPartitions(reader.readVarint());
             case WatchCodec.HISTORY, WatchCodec.ALARMS -> WatchCodec.readRequest(kind, reader);
             case ConsumptionCodec.CONSUMPTION -> ConsumptionCodec.readDescribe(reader);
+            case DESCRIBE_HEAT -> new AdminRequest.DescribeHeat(reader.readString(), reader.readString(), reader.readVarint32());
             case LIST_EVENTS -> new AdminRequest.ListEvents();
             case DRAIN_NODE ->
                     new AdminRequest.DrainNode(reader.readString(), reader.readBoolean());
@@ -119,6 +128,10 @@ final class NodeAdminCodec {
                 writer.writeByte(PARTITIONS);
                 Fields.writeList(writer, partitions, PartitionReport::write);
                 writer.writeBoolean(more);
+            }
+            case AdminResponse.Heat(var map) -> {
+                writer.writeByte(HEAT);
+                map.write(writer);
             }
             case AdminResponse.Events(var events) -> {
                 writer.writeByte(EVENTS);
@@ -187,6 +200,7 @@ final class NodeAdminCodec {
                             Fields.readList(
                                     reader, PartitionReport.BYTES_MIN, PartitionReport::read),
                             reader.readBoolean());
+            case HEAT -> new AdminResponse.Heat(HeatMap.read(reader));
             case EVENTS ->
                     new AdminResponse.Events(
                             Fields.readList(

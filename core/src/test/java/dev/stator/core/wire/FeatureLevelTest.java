@@ -39,6 +39,7 @@ class FeatureLevelTest {
                             + " DescribeHistory ListAlarms AdminResponse.History AdminResponse.Alarms"
                             + " StartTransfer ListTransfers AdminResponse.Transfers"
                             + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
+                            + " DescribeHeat AdminResponse.Heat"
                             + " AskTokens GrantTokens"
                             + " OverCap InsightsSetting ListInsights InsightsList DescribeConsumption AdminResponse.Consumed"
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"

@@ -14,6 +14,7 @@ import dev.stator.interchange.json.JsonTarget;
 import dev.stator.interchange.json.PlainTypes;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.interchange.text.Window;
+import dev.stator.model.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,8 +28,12 @@ import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A file with items, in whatever format. */
-public record ItemFile(Path path, Options options) {
+/**
+ * A file with items, in whatever format.
+ *
+ * @param content of a file that is in memory, which the path then only names; else null
+ */
+public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     private static final Pattern TABLE_NAME =
             Pattern.compile(".*\\.[ct]sv(\\.gz)?", Pattern.CASE_INSENSITIVE);
 
@@ -48,6 +53,19 @@ public record ItemFile(Path path, Options options) {
         public Options(@Nullable Format format, @Nullable Charset encoding, CsvOptions table) {
             this(format, encoding, table, PlainTypes.NONE, "");
         }
+    }
+
+    public ItemFile(Path path, Options options) {
+        this(path, options, null);
+    }
+
+    private InputStream text(LongConsumer bytesRead) throws IOException {
+        InputStream raw = content == null ? Files.newInputStream(path) : new ByteArrayInputStream(content.unsafeArray());
+        return TextFile.open(raw, path, options.encoding, bytesRead);
+    }
+
+    private boolean canBeReopened() {
+        return content != null || Files.isRegularFile(path);
     }
 
     private static void refuseWrapping(String name, String start) throws IOException {
@@ -74,7 +92,7 @@ public record ItemFile(Path path, Options options) {
      * @param bytesRead told how many bytes of the file have been read, again and again
      */
     public RecordReader open(Consumer<String> notes, LongConsumer bytesRead) throws IOException {
-        InputStream in = TextFile.open(path, options.encoding, bytesRead);
+        InputStream in = text(bytesRead);
         Consumer<String> named = note -> notes.accept(path + ": " + note);
         try {
             byte[] head = head(in);
@@ -102,7 +120,7 @@ public record ItemFile(Path path, Options options) {
      * models do; none for a file of plain items. May read the whole file.
      */
     public SequencedSet<String> tables() throws IOException {
-        try (InputStream in = TextFile.open(path, options.encoding, bytes -> {})) {
+        try (InputStream in = text(bytes -> {})) {
             byte[] head = head(in);
             return format(head) == Format.JSON ? tables(head) : new LinkedHashSet<>();
         }
@@ -110,8 +128,8 @@ public record ItemFile(Path path, Options options) {
 
     private SequencedSet<String> tables(byte[] head) throws IOException {
         InputStream in =
-                Files.isRegularFile(path)
-                        ? TextFile.open(path, options.encoding, bytes -> {})
+                canBeReopened()
+                        ? text(bytes -> {})
                         : new ByteArrayInputStream(head);
         return JsonDocumentReader.tablesIn(in, path.toString(), target());
     }
@@ -179,12 +197,12 @@ public record ItemFile(Path path, Options options) {
             if (opened != null) {
                 return opened;
             }
-            if (!Files.isRegularFile(path)) {
+            if (!canBeReopened()) {
                 throw new UnreadableFileException(
                         path.toString(),
                         "a pipe, and such a table has to be read twice; save it in a file first");
             }
-            return TextFile.open(path, options.encoding, bytesRead);
+            return text(bytesRead);
         }
     }
 }

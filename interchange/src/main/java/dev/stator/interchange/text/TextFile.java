@@ -63,7 +63,12 @@ public final class TextFile {
      */
     public static InputStream open(Path file, @Nullable Charset encoding, LongConsumer bytesRead)
             throws IOException {
-        InputStream in = buffered(new Counting(Files.newInputStream(file), bytesRead));
+        return open(Files.newInputStream(file), file, encoding, bytesRead);
+    }
+
+    /** Opens the bytes of a file that come from elsewhere. The path only names it in errors. */
+    public static InputStream open(InputStream raw, Path file, @Nullable Charset encoding, LongConsumer bytesRead) throws IOException {
+        InputStream in = buffered(new Counting(raw, bytesRead));
         try {
             if (startsWith(head(in, 2), 0x1F, 0x8B)) {
                 in = buffered(Unpacking.of(in, file.toString()));

@@ -11,6 +11,7 @@ import dev.stator.server.auth.CallerIdentity;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.auth.SignedMessage;
 import dev.stator.server.console.ConsoleSite;
+import dev.stator.server.console.FileConversion;
 import dev.stator.server.http.BodyDecompression.Body;
 import dev.stator.server.http.BodyDecompression.TooLargeException;
 import dev.stator.server.json.ApiJson;
@@ -123,6 +124,9 @@ final class ApiFrontDoor {
     private void handlePost(
             Exchange exchange, HttpRequest request, RequestTarget target, Body sent) {
         try {
+            if (!target.isRoot() && convertsFile(exchange, request, target, sent)) {
+                return;
+            }
             Body body =
                     BodyDecompression.decode(
                             request.headers().get(HttpHeaderNames.CONTENT_ENCODING),
@@ -146,6 +150,18 @@ final class ApiFrontDoor {
         }
     }
 
+    /** Takes the request if it is the console's. Any valid key may have a file converted. */
+    private boolean convertsFile(Exchange exchange, HttpRequest request, RequestTarget target, Body sent) {
+        Optional<FileConversion> conversion = FileConversion.at(target.pathAndQuery());
+        if (conversion.isEmpty() || console.isEmpty()) {
+            return false;
+        }
+        ConsoleDoor.refuseOtherOrigins(exchange, request, target);
+        exchange.sender().verified(verify(request, target, sent).accountId());
+        console.get().convert(exchange, conversion.get(), sent);
+        return true;
+    }
+
     /** What was sent was signed, and may be compressed. */
     private record Bodies(Body sent, Body plain) {}
 
@@ -159,10 +175,7 @@ final class ApiFrontDoor {
         }
         exchange.isOf(operation.get());
         if (exchange.crossOrigin() && operation.get().isForOperators()) {
-            exchange.closeToOtherOrigins();
-            if (ConsoleDoor.isFromOtherOrigin(request, target)) {
-                throw new ApiException(ConsoleDoor.OTHER_ORIGIN);
-            }
+            ConsoleDoor.refuseOtherOrigins(exchange, request, target);
         }
         if (handler.refuses(
                 exchange.sender().account(), operation.get(), exchange.loop().index())) {
@@ -171,14 +184,7 @@ final class ApiFrontDoor {
         CallerIdentity caller;
         try {
             caller =
-                    verifier.verify(
-                            new SignedMessage(
-                                    request.method().name(),
-                                    target.pathAndQuery(),
-                                    request.headers(),
-                                    sent.bytes(),
-                                    sent.offset(),
-                                    sent.length()));
+                    verify(request, target, sent);
             if (operation.get().isForOperators() && !caller.operates()) {
                 throw new ApiException(NO_OPERATOR);
             }
@@ -194,6 +200,17 @@ final class ApiFrontDoor {
                 json.read(operation.get(), body.bytes(), body.offset(), body.length(), memory);
         exchange.isFrom(caller.accountId(), read);
         return new ApiCall(addressed(read, target.host()), caller, exchange);
+    }
+
+    private CallerIdentity verify(HttpRequest request, RequestTarget target, Body sent) {
+        return verifier.verify(
+                            new SignedMessage(
+                                    request.method().name(),
+                                    target.pathAndQuery(),
+                                    request.headers(),
+                                    sent.bytes(),
+                                    sent.offset(),
+                                    sent.length()));
     }
 
     /** Who asks for the address of the service has to be told the one that was used. */

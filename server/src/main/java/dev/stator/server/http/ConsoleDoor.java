@@ -3,32 +3,50 @@ package dev.stator.server.http;
 import static dev.stator.server.http.ResponseHead.ascii;
 
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
 import dev.stator.server.console.ConsoleSite;
+import dev.stator.server.console.FileConversion;
 import dev.stator.server.console.SiteFile;
+import dev.stator.server.http.BodyDecompression.Body;
+import dev.stator.server.json.ParseMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Answers the requests below {@code /console}. No answer is open to pages of other origins. */
 final class ConsoleDoor {
-    static final ApiError OTHER_ORIGIN =
+    private static final ApiError OTHER_ORIGIN =
             new ApiError.AccessDenied("A web page of another origin may not make this call");
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleDoor.class);
 
+    private static final int CONVERSIONS_MAX = 2;
+
     private final ConsoleSite site;
+    private final Semaphore conversions = new Semaphore(CONVERSIONS_MAX);
 
     ConsoleDoor(ConsoleSite site) {
         this.site = site;
     }
 
-    /** Whether a browser sends the request for a page that this server has not served. */
-    static boolean isFromOtherOrigin(HttpRequest request, RequestTarget target) {
+    /** Refuses a request that a browser sends for a page which this server has not served. */
+    static void refuseOtherOrigins(Exchange exchange, HttpRequest request, RequestTarget target) {
+        exchange.closeToOtherOrigins();
+        if (isFromOtherOrigin(request, target)) {
+            throw new ApiException(OTHER_ORIGIN);
+        }
+    }
+
+    private static boolean isFromOtherOrigin(HttpRequest request, RequestTarget target) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         if (origin == null) {
             return false;
@@ -55,6 +73,40 @@ final class ConsoleDoor {
                                 exchange.fail(HttpResponses.INTERNAL_ERROR);
                             }
                         });
+    }
+
+    /** Converts a file for a caller whose signature is verified, on a thread of its own. */
+    void convert(Exchange exchange, FileConversion conversion, Body body) {
+        ParseMemory memory = exchange.reservation().forParsing(0);
+        // For the copy of the request, the copy of its file, and what the readers hold of that.
+        memory.take(3L * body.length());
+        byte[] request = Arrays.copyOfRange(body.bytes(), body.offset(), body.offset() + body.length());
+        if (!conversions.tryAcquire()) {
+            throw new ApiException(new ApiError.ServiceUnavailable("The server is converting other files. Try again in a few seconds."));
+        }
+        Thread.ofPlatform().daemon().name("console-file").start(() -> run(exchange, conversion, request, new ReservedOutput(memory)));
+    }
+
+    private void run(Exchange exchange, FileConversion conversion, byte[] request, ReservedOutput answer) {
+        try {
+            try {
+                conversion.convert(request, answer);
+            } finally {
+                conversions.release();
+            }
+            exchange.respondInLoop(() -> {
+                ByteBuf body = Unpooled.wrappedBuffer(answer.written());
+                Response response = new Response(HttpResponseStatus.OK, exchange.requestId(), body);
+                header(response, "content-type", conversion.contentType());
+                header(response, "x-content-type-options", "nosniff");
+                return response;
+            });
+        } catch (ApiException refused) {
+            exchange.fail(refused.error());
+        } catch (RuntimeException bug) {
+            LOG.error("Request {} failed", exchange.requestId(), bug);
+            exchange.fail(HttpResponses.INTERNAL_ERROR);
+        }
     }
 
     private static Response response(

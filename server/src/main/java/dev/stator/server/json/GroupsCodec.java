@@ -97,7 +97,7 @@ final class GroupsCodec {
     }
 
     /** Keys are in hexadecimal digits; the last partition's range has an empty end. */
-    private static void write(PartitionReport partition, JsonGenerator out) {
+    static void write(PartitionReport partition, JsonGenerator out) {
         out.writeStartObject();
         out.writeStringProperty("Group", Long.toUnsignedString(partition.group().value()));
         out.writeStringProperty("Account", partition.owner().accountId());

@@ -31,6 +31,7 @@ import dev.stator.core.operations.api.GetRecordsResponse;
 import dev.stator.core.operations.api.GetResourcePolicyResponse;
 import dev.stator.core.operations.api.GetShardIteratorResponse;
 import dev.stator.core.operations.api.GroupsResponse;
+import dev.stator.core.operations.api.HeatResponse;
 import dev.stator.core.operations.api.JobsResponse;
 import dev.stator.core.operations.api.ListBackupsResponse;
 import dev.stator.core.operations.api.ListContributorInsightsResponse;
@@ -94,6 +95,7 @@ final class OperationCodecs {
                 GroupsCodec::readPartitions,
                 PartitionsResponse.class,
                 GroupsCodec::write);
+        add(Operation.DESCRIBE_HEAT, HeatCodec::read, HeatResponse.class, HeatCodec::write);
         add(Operation.LIST_GROUPS, GroupsCodec::readList, GroupsResponse.class, GroupsCodec::write);
         add(
                 Operation.DESCRIBE_AVAILABILITY,

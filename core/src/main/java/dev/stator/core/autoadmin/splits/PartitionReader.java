@@ -2,18 +2,24 @@ package dev.stator.core.autoadmin.splits;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.HeatMap;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /** Lists the ranges, sizes, heat and splits of partitions for operators. */
 final class PartitionReader {
     static final int PAGE_PARTITIONS = 1_000;
+    static final int HEAT_ROWS = 48;
 
     private final AdminContext context;
     private final SplitCoordinator splits;
@@ -52,6 +58,49 @@ final class PartitionReader {
                 page.add(report(record, index, partition));
             }
         }
+    }
+
+    /**
+     * A partition that may get a row.
+     *
+     * @param place in the order of tables and key ranges
+     */
+    private record Candidate(TableRecord record, String index, PartitionDescriptor partition, int place, long peak) {}
+
+    /** Gives rows to the partitions whose peaks are the highest. */
+    AdminResponse heatMap(AdminRequest.DescribeHeat request, HeatHistory.Window window) {
+        List<Candidate> all = new ArrayList<>();
+        for (TableRecord record : context.tables().all()) {
+            if (!isAskedFor(record, request)) {
+                continue;
+            }
+            BiConsumer<String, List<PartitionDescriptor>> add = (index, partitions) -> {
+                for (PartitionDescriptor each : partitions) {
+                    long peak = window.peak(new GroupId(each.groupId()));
+                    all.add(new Candidate(record, index, each, all.size(), peak));
+                }
+            };
+            add.accept("", record.table().partitions());
+            for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
+                add.accept(index.name(), index.placement().partitions());
+            }
+        }
+        List<HeatMap.Row> rows =
+                all.stream()
+                        .sorted(Comparator.comparingLong(Candidate::peak).reversed())
+                        .limit(HEAT_ROWS)
+                        .sorted(Comparator.comparingInt(Candidate::place))
+                        .map(each -> report(each.record, each.index, each.partition))
+                        .map(each -> new HeatMap.Row(each, window.reads(each.group()), window.writes(each.group())))
+                        .toList();
+        long ageMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - window.fromNanos());
+        return new AdminResponse.Heat(new HeatMap(context.wallMillis() - ageMillis, window.stepSeconds(), all.size(), rows));
+    }
+
+    private static boolean isAskedFor(TableRecord record, AdminRequest.DescribeHeat request) {
+        String account = record.table().accountId();
+        return (request.accountId().isEmpty() || request.accountId().equals(account))
+                && (request.table().isEmpty() || request.table().equals(record.table().name()));
     }
 
     private PartitionReport report(

@@ -8,6 +8,7 @@ import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.records.TaskQueue;
 import dev.stator.core.autoadmin.splits.SplitSelector.Wish;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.SplitMessage;
@@ -54,6 +55,7 @@ public final class SplitCoordinator {
     private final AdminContext context;
     private final SplitSelector selector;
     private final Findings findings = new Findings();
+    private final HeatHistory history;
 
     /** The tables that have planned splits, or too few partitions for their throughput. */
     private final SortedSet<TableId> tables = new TreeSet<>();
@@ -71,6 +73,7 @@ public final class SplitCoordinator {
     public SplitCoordinator(AdminContext context) {
         this.context = context;
         this.selector = new SplitSelector(context);
+        this.history = new HeatHistory(context.nowNanos());
         this.lookAtNanos = context.nowNanos();
     }
 
@@ -83,6 +86,10 @@ public final class SplitCoordinator {
      */
     public AdminResponse listPartitions(long afterGroup) {
         return new PartitionReader(context, this).list(afterGroup);
+    }
+
+    public AdminResponse describeHeat(AdminRequest.DescribeHeat request) {
+        return new PartitionReader(context, this).heatMap(request, history.window(request.seconds()));
     }
 
     /** Returns why the partition has recently declined a split; empty if it has not. */
@@ -119,6 +126,7 @@ public final class SplitCoordinator {
         List<Wish> wishes = new ArrayList<>();
         findings.takeWanted(nowNanos)
                 .forEach(finding -> selector.of(finding).ifPresent(wishes::add));
+        history.sample(nowNanos, findings, group -> context.tables().tableOf(group).isPresent());
         int underWay = 0;
         for (TableId table : tables) {
             TableRecord record = context.tables().find(table).orElseThrow();

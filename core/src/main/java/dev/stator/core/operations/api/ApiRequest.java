@@ -40,6 +40,7 @@ public sealed interface ApiRequest
                 ListNodesRequest,
                 ListGroupsRequest,
                 ListPartitionsRequest,
+                DescribeHeatRequest,
                 ListScrubsRequest,
                 ListEventsRequest,
                 DescribeAvailabilityRequest,

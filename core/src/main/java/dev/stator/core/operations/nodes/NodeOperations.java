@@ -2,8 +2,10 @@ package dev.stator.core.operations.nodes;
 
 import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.DescribeArchiveRequest;
+import dev.stator.core.operations.api.DescribeHeatRequest;
 import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.EventsResponse;
+import dev.stator.core.operations.api.HeatResponse;
 import dev.stator.core.operations.api.ListGroupsRequest;
 import dev.stator.core.operations.api.ListNodesRequest;
 import dev.stator.core.operations.api.ListPartitionsRequest;
@@ -88,6 +90,18 @@ public final class NodeOperations {
                                                             each.group().value(), each.leader())))
                                     .toList();
                     context.answer(new PartitionsResponse(partitions, page.more()));
+                });
+    }
+
+    public static void describe(DescribeHeatRequest request, OperationContext context) {
+        context.callAdmin(
+                request.question(),
+                response -> {
+                    switch (response) {
+                        case AdminResponse.Heat(var map) -> context.answer(new HeatResponse(map));
+                        case AdminResponse.Failed(var error) -> context.fail(error);
+                        default -> ControlPlane.unexpected(context, response);
+                    }
                 });
     }
 
