@@ -40,7 +40,6 @@ function Editor({ label, language, text, onChange }) {
       fontSize: 13,
       showPrintMargin: false,
       showFoldWidgets: false,
-      displayIndentGuides: false,
       highlightActiveLine: false,
       behavioursEnabled: false,
       enableMobileMenu: false,

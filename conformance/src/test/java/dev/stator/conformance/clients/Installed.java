@@ -17,6 +17,13 @@ public final class Installed {
     private static final boolean ALL_REQUIRED =
             "required".equals(System.getenv("STATOR_TEST_CLIENTS"));
 
+    /** Chromium's names in Debian and elsewhere. */
+    private static final List<String> BROWSERS = List.of("chromium", "chromium-browser");
+
+    /** The oldest Node.js that the packages run with. */
+    private static final String ENOUGH =
+            "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)";
+
     private Installed() {}
 
     record Result(int exitCode, String output) {}
@@ -27,6 +34,43 @@ public final class Installed {
             assertThat(there).as(missing).isTrue();
         }
         assumeTrue(there, missing);
+    }
+
+    /** Installs what the directory's package.json names, unless that has been done. */
+    static void nodePackages(Path directory) throws IOException, InterruptedException {
+        require(
+                works(directory, "node", "-e", ENOUGH) && works(directory, "npm", "--version"),
+                "Node.js 20 or newer and npm are not installed");
+        Path installed = directory.resolve("node_modules/.installed.json");
+        String wanted = Files.readString(directory.resolve("package.json"));
+        if (!Files.exists(installed) || !Files.readString(installed).equals(wanted)) {
+            Result result =
+                    run(
+                            directory,
+                            List.of(
+                                    "npm",
+                                    "install",
+                                    "--no-audit",
+                                    "--no-fund",
+                                    "--no-package-lock",
+                                    "--ignore-scripts",
+                                    "--loglevel=error"));
+            require(result.exitCode() == 0, "npm cannot fetch the packages: " + result.output());
+            Files.writeString(installed, wanted);
+        }
+    }
+
+    /** Returns the path of Chromium. */
+    static String chromium() {
+        String browser = "";
+        for (String name : BROWSERS) {
+            Path path = Path.of("/usr/bin", name);
+            if (browser.isEmpty() && Files.isExecutable(path)) {
+                browser = path.toString();
+            }
+        }
+        require(!browser.isEmpty(), "Chromium is not installed");
+        return browser;
     }
 
     /** Runs a command to its end. */

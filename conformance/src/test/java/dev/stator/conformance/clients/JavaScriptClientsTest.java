@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -25,13 +24,6 @@ class JavaScriptClientsTest {
     private static final Path PACKAGES = Path.of("target", "javascript").toAbsolutePath();
     private static final List<String> FILES = List.of("package.json", "sdk.js", "admin.js");
 
-    /** Its names in Debian and elsewhere. */
-    private static final List<String> BROWSERS = List.of("chromium", "chromium-browser");
-
-    /** The oldest that the packages run with. */
-    private static final String ENOUGH =
-            "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)";
-
     private final Stator stator;
 
     JavaScriptClientsTest(@TempDir Path directory) throws Exception {
@@ -46,31 +38,10 @@ class JavaScriptClientsTest {
     @BeforeAll
     static void install() throws Exception {
         Files.createDirectories(PACKAGES);
-        Installed.require(
-                Installed.works(PACKAGES, "node", "-e", ENOUGH)
-                        && Installed.works(PACKAGES, "npm", "--version"),
-                "Node.js 20 or newer and npm are not installed");
-        Path installed = PACKAGES.resolve("node_modules/.installed.json");
-        String wanted = new String(resource("package.json"), StandardCharsets.UTF_8);
         for (String file : FILES) {
             Files.write(PACKAGES.resolve(file), resource(file));
         }
-        if (!Files.exists(installed) || !Files.readString(installed).equals(wanted)) {
-            Installed.Result result =
-                    Installed.run(
-                            PACKAGES,
-                            List.of(
-                                    "npm",
-                                    "install",
-                                    "--no-audit",
-                                    "--no-fund",
-                                    "--no-package-lock",
-                                    "--ignore-scripts",
-                                    "--loglevel=error"));
-            Installed.require(
-                    result.exitCode() == 0, "npm cannot fetch the clients: " + result.output());
-            Files.writeString(installed, wanted);
-        }
+        Installed.nodePackages(PACKAGES);
     }
 
     private static byte[] resource(String file) throws IOException {
@@ -124,14 +95,6 @@ class JavaScriptClientsTest {
 
     @Test
     void dynamodbAdminBrowsesAndEditsInABrowser() throws Exception {
-        String browser = "";
-        for (String name : BROWSERS) {
-            Path path = Path.of("/usr/bin", name);
-            if (browser.isEmpty() && Files.isExecutable(path)) {
-                browser = path.toString();
-            }
-        }
-        Installed.require(!browser.isEmpty(), "Chromium is not installed");
-        runs("admin.js", browser);
+        runs("admin.js", Installed.chromium());
     }
 }

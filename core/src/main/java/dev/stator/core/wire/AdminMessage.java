@@ -99,7 +99,8 @@ public sealed interface AdminMessage extends Message {
         record ListPartitions(long after) implements AboutNodes, ReadOnly {}
 
         /** Asks for a heat map that reaches so far back. An empty account or table is any. */
-        record DescribeHeat(String accountId, String table, int seconds) implements AboutNodes, ReadOnly {}
+        record DescribeHeat(String accountId, String table, int seconds)
+                implements AboutNodes, ReadOnly {}
 
         /** Asks what has become of nodes and groups lately. */
         record ListEvents() implements AboutNodes, ReadOnly {}

@@ -235,7 +235,12 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(NO_RESTORES_YET);
             case AdminRequest.AboutThrottling _ -> new AdminResponse.Failed(NO_THROTTLING_YET);
             case AdminRequest.AboutTransfers _ -> new AdminResponse.Failed(NO_TRANSFERS_YET);
-            case AdminRequest.DescribeHeat _ -> new AdminResponse.Failed(new ApiError.Validation("The heat map needs feature level " + HEAT_MAP + ": finish the upgrade"));
+            case AdminRequest.DescribeHeat _ ->
+                    new AdminResponse.Failed(
+                            new ApiError.Validation(
+                                    "The heat map needs feature level "
+                                            + HEAT_MAP
+                                            + ": finish the upgrade"));
             case AdminRequest.ListPartitions _ -> new AdminResponse.Failed(NO_SPLITS_YET);
             case AdminRequest.ReplaceNode _ -> new AdminResponse.Failed(NO_REPLACEMENT_YET);
             case AdminRequest.AboutNodes _ -> new AdminResponse.Failed(NO_CHANGE_OF_NODES_YET);

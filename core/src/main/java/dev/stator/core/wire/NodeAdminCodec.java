@@ -97,7 +97,9 @@ final class NodeAdminCodec {
             case LIST_PARTITIONS -> new AdminRequest.ListPartitions(reader.readVarint());
             case WatchCodec.HISTORY, WatchCodec.ALARMS -> WatchCodec.readRequest(kind, reader);
             case ConsumptionCodec.CONSUMPTION -> ConsumptionCodec.readDescribe(reader);
-            case DESCRIBE_HEAT -> new AdminRequest.DescribeHeat(reader.readString(), reader.readString(), reader.readVarint32());
+            case DESCRIBE_HEAT ->
+                    new AdminRequest.DescribeHeat(
+                            reader.readString(), reader.readString(), reader.readVarint32());
             case LIST_EVENTS -> new AdminRequest.ListEvents();
             case DRAIN_NODE ->
                     new AdminRequest.DrainNode(reader.readString(), reader.readBoolean());

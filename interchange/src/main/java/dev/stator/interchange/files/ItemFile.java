@@ -60,7 +60,10 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     }
 
     private InputStream text(LongConsumer bytesRead) throws IOException {
-        InputStream raw = content == null ? Files.newInputStream(path) : new ByteArrayInputStream(content.unsafeArray());
+        InputStream raw =
+                content == null
+                        ? Files.newInputStream(path)
+                        : new ByteArrayInputStream(content.unsafeArray());
         return TextFile.open(raw, path, options.encoding, bytesRead);
     }
 
@@ -127,10 +130,7 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     }
 
     private SequencedSet<String> tables(byte[] head) throws IOException {
-        InputStream in =
-                canBeReopened()
-                        ? text(bytes -> {})
-                        : new ByteArrayInputStream(head);
+        InputStream in = canBeReopened() ? text(bytes -> {}) : new ByteArrayInputStream(head);
         return JsonDocumentReader.tablesIn(in, path.toString(), target());
     }
 

@@ -67,7 +67,9 @@ public final class TextFile {
     }
 
     /** Opens the bytes of a file that come from elsewhere. The path only names it in errors. */
-    public static InputStream open(InputStream raw, Path file, @Nullable Charset encoding, LongConsumer bytesRead) throws IOException {
+    public static InputStream open(
+            InputStream raw, Path file, @Nullable Charset encoding, LongConsumer bytesRead)
+            throws IOException {
         InputStream in = buffered(new Counting(raw, bytesRead));
         try {
             if (startsWith(head(in, 2), 0x1F, 0x8B)) {

@@ -23,11 +23,13 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * Turns a file into items, or items into CSV, with the readers and writers of {@code stator import}
- * and {@code stator export}. It touches no table: the console reads and writes the items itself.
- * A request is a line of {@link ReadingOptions}, and then the file.
+ * and {@code stator export}. It touches no table: the console reads and writes the items itself. A
+ * request is a line of {@link ReadingOptions}, and then the file.
  */
 public enum FileConversion {
-    /** Answers with the requests of BatchWriteItem, the bad rows, and what the reader has guessed. */
+    /**
+     * Answers with the requests of BatchWriteItem, the bad rows, and what the reader has guessed.
+     */
     READ_FILE("read-file", "application/json"),
     /** Takes JSON Lines. */
     WRITE_CSV("write-csv", "text/csv; charset=utf-8");
@@ -65,10 +67,13 @@ public enum FileConversion {
             lineEnd++;
         }
         if (lineEnd == request.length || lineEnd > OPTIONS_BYTES_MAX) {
-            throw ApiException.validation("The request must begin with a line of options of at most 64 KiB");
+            throw ApiException.validation(
+                    "The request must begin with a line of options of at most 64 KiB");
         }
         if (request.length - lineEnd - 1 > FILE_BYTES_MAX) {
-            throw ApiException.validation("The console converts at most %d MiB. Use stator import or stator export.".formatted(FILE_BYTES_MAX >> 20));
+            throw ApiException.validation(
+                    "The console converts at most %d MiB. Use stator import or stator export."
+                            .formatted(FILE_BYTES_MAX >> 20));
         }
         ReadingOptions options = ReadingOptions.parse(request, lineEnd);
         Bytes content = Bytes.copyOf(request, lineEnd + 1, request.length);
@@ -82,7 +87,8 @@ public enum FileConversion {
         }
     }
 
-    private static void readFile(ReadingOptions options, Bytes content, OutputStream answer) throws IOException {
+    private static void readFile(ReadingOptions options, Bytes content, OutputStream answer)
+            throws IOException {
         // Nothing would bound what a compressed file unpacks to.
         if (content.startsWith(Bytes.wrap(new byte[] {0x1F, (byte) 0x8B}))) {
             throw ApiException.validation(options.fileName() + ": is compressed; unpack it first");
@@ -90,7 +96,8 @@ public enum FileConversion {
         ItemFile file = new ItemFile(Path.of(options.fileName()), options.file(), content);
         Messages notes = new Messages();
         Messages badRows = new Messages();
-        try (RecordReader reader = file.open(notes, _ -> {}); JsonGenerator out = JsonWriter.to(answer)) {
+        try (RecordReader reader = file.open(notes, _ -> {});
+                JsonGenerator out = JsonWriter.to(answer)) {
             out.writeStartObject();
             out.writeArrayPropertyStart("Requests");
             for (ItemRecord row = reader.next(); row != null; row = reader.next()) {
@@ -103,7 +110,8 @@ public enum FileConversion {
         }
     }
 
-    private static Optional<Change> checked(ItemRecord row, ReadingOptions options, Messages badRows) {
+    private static Optional<Change> checked(
+            ItemRecord row, ReadingOptions options, Messages badRows) {
         try {
             Change change = row.change();
             change.check(options.key());
@@ -126,12 +134,15 @@ public enum FileConversion {
         out.writeEndObject();
     }
 
-    private static void writeCsv(ReadingOptions options, Bytes lines, OutputStream answer) throws IOException, BadRecordException {
+    private static void writeCsv(ReadingOptions options, Bytes lines, OutputStream answer)
+            throws IOException, BadRecordException {
         CsvColumns columns = new CsvColumns(options.key().names());
         try (RecordReader items = itemsIn(lines)) {
             for (ItemRecord item = items.next(); item != null; item = items.next()) {
                 if (!columns.see(item.change().attributes())) {
-                    throw ApiException.validation("The items have more than %,d attribute names: export JSON Lines".formatted(CsvColumns.COLUMNS_MAX));
+                    throw ApiException.validation(
+                            "The items have more than %,d attribute names: export JSON Lines"
+                                    .formatted(CsvColumns.COLUMNS_MAX));
                 }
             }
         }
@@ -141,7 +152,8 @@ public enum FileConversion {
     }
 
     private static RecordReader itemsIn(Bytes lines) {
-        return new JsonLinesReader(new ByteArrayInputStream(lines.unsafeArray()), "items", PlainTypes.NONE);
+        return new JsonLinesReader(
+                new ByteArrayInputStream(lines.unsafeArray()), "items", PlainTypes.NONE);
     }
 
     /** Keeps the first messages, and counts all. */

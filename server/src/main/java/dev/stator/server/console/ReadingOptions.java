@@ -48,7 +48,11 @@ record ReadingOptions(String fileName, KeySchema key, ItemFile.Options file) {
         List<KeyAttribute> keys =
                 json.path("Keys").values().stream()
                         .map(JsonNode::asString)
-                        .map(name -> new KeyAttribute(name, ScalarType.valueOf(types.getOrDefault(name, CellType.S).name())))
+                        .map(name ->
+                                new KeyAttribute(
+                                        name,
+                                        ScalarType.valueOf(
+                                                types.getOrDefault(name, CellType.S).name())))
                         .toList();
         if (keys.isEmpty() || keys.size() > 2) {
             throw new IllegalArgumentException("Keys needs one or two names");

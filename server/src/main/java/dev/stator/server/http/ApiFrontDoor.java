@@ -151,7 +151,8 @@ final class ApiFrontDoor {
     }
 
     /** Takes the request if it is the console's. Any valid key may have a file converted. */
-    private boolean convertsFile(Exchange exchange, HttpRequest request, RequestTarget target, Body sent) {
+    private boolean convertsFile(
+            Exchange exchange, HttpRequest request, RequestTarget target, Body sent) {
         Optional<FileConversion> conversion = FileConversion.at(target.pathAndQuery());
         if (conversion.isEmpty() || console.isEmpty()) {
             return false;
@@ -183,8 +184,7 @@ final class ApiFrontDoor {
         }
         CallerIdentity caller;
         try {
-            caller =
-                    verify(request, target, sent);
+            caller = verify(request, target, sent);
             if (operation.get().isForOperators() && !caller.operates()) {
                 throw new ApiException(NO_OPERATOR);
             }
@@ -204,13 +204,13 @@ final class ApiFrontDoor {
 
     private CallerIdentity verify(HttpRequest request, RequestTarget target, Body sent) {
         return verifier.verify(
-                            new SignedMessage(
-                                    request.method().name(),
-                                    target.pathAndQuery(),
-                                    request.headers(),
-                                    sent.bytes(),
-                                    sent.offset(),
-                                    sent.length()));
+                new SignedMessage(
+                        request.method().name(),
+                        target.pathAndQuery(),
+                        request.headers(),
+                        sent.bytes(),
+                        sent.offset(),
+                        sent.length()));
     }
 
     /** Who asks for the address of the service has to be told the one that was used. */

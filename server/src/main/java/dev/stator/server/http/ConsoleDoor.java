@@ -80,14 +80,21 @@ final class ConsoleDoor {
         ParseMemory memory = exchange.reservation().forParsing(0);
         // For the copy of the request, the copy of its file, and what the readers hold of that.
         memory.take(3L * body.length());
-        byte[] request = Arrays.copyOfRange(body.bytes(), body.offset(), body.offset() + body.length());
+        byte[] request =
+                Arrays.copyOfRange(body.bytes(), body.offset(), body.offset() + body.length());
         if (!conversions.tryAcquire()) {
-            throw new ApiException(new ApiError.ServiceUnavailable("The server is converting other files. Try again in a few seconds."));
+            throw new ApiException(
+                    new ApiError.ServiceUnavailable(
+                            "The server is converting other files. Try again in a few seconds."));
         }
-        Thread.ofPlatform().daemon().name("console-file").start(() -> run(exchange, conversion, request, new ReservedOutput(memory)));
+        Thread.ofPlatform()
+                .daemon()
+                .name("console-file")
+                .start(() -> run(exchange, conversion, request, new ReservedOutput(memory)));
     }
 
-    private void run(Exchange exchange, FileConversion conversion, byte[] request, ReservedOutput answer) {
+    private void run(
+            Exchange exchange, FileConversion conversion, byte[] request, ReservedOutput answer) {
         try {
             try {
                 conversion.convert(request, answer);

@@ -30,7 +30,8 @@ final class ReservedOutput extends ByteArrayOutputStream {
     private void reserve(int bytes) {
         if (count + (long) bytes > BYTES_MAX) {
             throw ApiException.validation(
-                    "The converted file has more than %d MiB. Use stator import or stator export.".formatted(BYTES_MAX >> 20));
+                    "The converted file has more than %d MiB. Use stator import or stator export."
+                            .formatted(BYTES_MAX >> 20));
         }
         memory.take(bytes);
     }

@@ -45,7 +45,8 @@ public final class NodeAdmin {
                     context.answerAsLeader(() -> new GroupReader(context).list(list), reply);
             case AdminRequest.ListPartitions(long after) ->
                     context.answerAsLeader(() -> splits.listPartitions(after), reply);
-            case AdminRequest.DescribeHeat heat -> context.answerAsLeader(() -> splits.describeHeat(heat), reply);
+            case AdminRequest.DescribeHeat heat ->
+                    context.answerAsLeader(() -> splits.describeHeat(heat), reply);
             case AdminRequest.ListEvents _ ->
                     context.answerAsLeader(context.journal()::list, reply);
             case AdminRequest.NoteEvent(String text) ->

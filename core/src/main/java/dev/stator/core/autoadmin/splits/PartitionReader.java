@@ -65,7 +65,12 @@ final class PartitionReader {
      *
      * @param place in the order of tables and key ranges
      */
-    private record Candidate(TableRecord record, String index, PartitionDescriptor partition, int place, long peak) {}
+    private record Candidate(
+            TableRecord record,
+            String index,
+            PartitionDescriptor partition,
+            int place,
+            long peak) {}
 
     /** Gives rows to the partitions whose peaks are the highest. */
     AdminResponse heatMap(AdminRequest.DescribeHeat request, HeatHistory.Window window) {
@@ -74,12 +79,13 @@ final class PartitionReader {
             if (!isAskedFor(record, request)) {
                 continue;
             }
-            BiConsumer<String, List<PartitionDescriptor>> add = (index, partitions) -> {
-                for (PartitionDescriptor each : partitions) {
-                    long peak = window.peak(new GroupId(each.groupId()));
-                    all.add(new Candidate(record, index, each, all.size(), peak));
-                }
-            };
+            BiConsumer<String, List<PartitionDescriptor>> add =
+                    (index, partitions) -> {
+                        for (PartitionDescriptor each : partitions) {
+                            long peak = window.peak(new GroupId(each.groupId()));
+                            all.add(new Candidate(record, index, each, all.size(), peak));
+                        }
+                    };
             add.accept("", record.table().partitions());
             for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
                 add.accept(index.name(), index.placement().partitions());
@@ -91,10 +97,16 @@ final class PartitionReader {
                         .limit(HEAT_ROWS)
                         .sorted(Comparator.comparingInt(Candidate::place))
                         .map(each -> report(each.record, each.index, each.partition))
-                        .map(each -> new HeatMap.Row(each, window.reads(each.group()), window.writes(each.group())))
+                        .map(each ->
+                                new HeatMap.Row(
+                                        each,
+                                        window.reads(each.group()),
+                                        window.writes(each.group())))
                         .toList();
         long ageMillis = TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - window.fromNanos());
-        return new AdminResponse.Heat(new HeatMap(context.wallMillis() - ageMillis, window.stepSeconds(), all.size(), rows));
+        return new AdminResponse.Heat(
+                new HeatMap(
+                        context.wallMillis() - ageMillis, window.stepSeconds(), all.size(), rows));
     }
 
     private static boolean isAskedFor(TableRecord record, AdminRequest.DescribeHeat request) {

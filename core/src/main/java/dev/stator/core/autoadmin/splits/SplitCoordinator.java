@@ -89,7 +89,8 @@ public final class SplitCoordinator {
     }
 
     public AdminResponse describeHeat(AdminRequest.DescribeHeat request) {
-        return new PartitionReader(context, this).heatMap(request, history.window(request.seconds()));
+        return new PartitionReader(context, this)
+                .heatMap(request, history.window(request.seconds()));
     }
 
     /** Returns why the partition has recently declined a split; empty if it has not. */

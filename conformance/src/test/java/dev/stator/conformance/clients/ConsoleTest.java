@@ -1,0 +1,60 @@
+package dev.stator.conformance.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.CredentialsFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the checks and the tests of {@code console/}. Their packages are fetched once. */
+class ConsoleTest {
+    private static final Path CONSOLE = Path.of("../console").toAbsolutePath().normalize();
+
+    /** Those of console/test/browser.js. */
+    private static final String KEYS =
+            """
+            - {accessKeyId: operator, secretAccessKey: secret-of-the-operator, operator: true}
+            - {accessKeyId: tenant, secretAccessKey: secret-of-the-tenant, sessionToken: a-session-token, account: "000000000002"}
+            """;
+
+    @BeforeAll
+    static void install() throws Exception {
+        Installed.nodePackages(CONSOLE);
+    }
+
+    private static void runs(String... command) throws Exception {
+        Installed.Result result = Installed.run(CONSOLE, List.of(command));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    @Test
+    void theSourcesAreTypedLintedAndFormattedAndTheLibrariesUnchanged() throws Exception {
+        runs("npm", "run", "check");
+    }
+
+    @Test
+    void thePagesWorkInChromium(@TempDir Path directory) throws Exception {
+        String chromium = Installed.chromium();
+        Path keys = Files.writeString(directory.resolve("keys.yaml"), KEYS);
+        ClientAccess access =
+                new ClientAccess(
+                        CredentialsFile.read(keys),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty());
+        try (Stator stator = Stator.start(directory.resolve("data"), access)) {
+            runs(
+                    "env",
+                    "STATOR_ENDPOINT=" + stator.endpoint(),
+                    "CHROMIUM=" + chromium,
+                    "npm",
+                    "test");
+        }
+    }
+}

@@ -1,0 +1,41 @@
+import { callAsOperator } from '../api/client.js';
+import { time, visible, words } from '../ui/format.js';
+import { listing } from '../ui/grid.js';
+import { useLoad } from '../ui/hooks.js';
+import { html } from '../ui/html.js';
+import { badge, card, heading, notice, shown } from '../ui/parts.js';
+import { REFRESH_MILLIS } from './calls.js';
+
+/** @type {import('../ui/grid.js').Column<Alarm>[]} */
+export const ALARM_COLUMNS = [
+  {
+    title: 'Severity',
+    cell: ({ Severity, Until }) => badge(words(Severity), Until ? 'plain' : Severity === 'CRITICAL' ? 'bad' : 'warn'),
+  },
+  {
+    title: 'Alarm',
+    kind: 'text',
+    cell: (alarm) =>
+      html`<strong>${alarm.Name}</strong> ${visible(alarm.Message, 1000)}<br /><code class="muted">${alarm.Page}</code>`,
+  },
+  { title: 'Raised by', cell: (alarm) => alarm.Node },
+  { title: 'Since', cell: (alarm) => time(alarm.Since) },
+];
+
+/** @param {string[]} names */
+export const unanswered = (names) =>
+  names.length > 0 && notice(`These nodes have not answered, so their part is missing: ${names.join(', ')}.`, 'warn');
+
+export default function Alarms() {
+  const alarms = useLoad(() => callAsOperator('ListAlarms'), [], REFRESH_MILLIS);
+  const until = { title: 'Until', cell: (/** @type {Alarm} */ alarm) => time(alarm.Until) };
+  return html`${heading('Alarms', 'Each names the page of the manual that says what to do.')}
+  ${shown(alarms, (answer) => [
+    unanswered(answer.Nodes.filter((node) => node.Answer !== 'ANSWERED').map((node) => node.Name)),
+    card('Firing', listing({ columns: ALARM_COLUMNS, rows: answer.Alarms, whenEmpty: 'No alarm is firing.' })),
+    card(
+      'Ended',
+      listing({ columns: [...ALARM_COLUMNS, until], rows: answer.Ended, whenEmpty: 'No alarm has ended lately.' }),
+    ),
+  ])}`;
+}

@@ -1,0 +1,66 @@
+import { callAsOperator } from '../api/client.js';
+import { bytes, count, counted, duration, time, visible, words } from '../ui/format.js';
+import { listing } from '../ui/grid.js';
+import { useLoad } from '../ui/hooks.js';
+import { html } from '../ui/html.js';
+import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
+import { REFRESH_MILLIS } from './calls.js';
+
+/** @import {Column} from '../ui/grid.js' */
+
+/** @type {Column<Archive['Tables'][number]>[]} */
+const TABLE_COLUMNS = [
+  { title: 'Table', cell: (each) => html`<span class="value">${each.Table}</span>` },
+  { title: 'Account', cell: (each) => each.Account },
+  { title: 'Days kept', kind: 'number', cell: (each) => count(each.Days) },
+  { title: 'Restorable from', cell: (each) => time(each.Earliest) },
+  { title: 'To', cell: (each) => time(each.Latest) },
+  { title: 'Lag', kind: 'number', cell: (each) => duration(each.LagSeconds), rank: (each) => each.LagSeconds ?? 0 },
+  { title: 'Gaps', cell: ({ Gaps = [] }) => (Gaps.length > 0 ? badge(count(Gaps.length), 'warn') : 'None') },
+];
+
+/** @type {Column<Archive['Nodes'][number]>[]} */
+const NODE_COLUMNS = [
+  { title: 'Node', cell: (node) => [node.Node, ' ', !node.Answers && badge('No answer', 'warn')] },
+  { title: 'Waits for upload', kind: 'number', cell: (node) => bytes(node.SpoolBytes) },
+  { title: 'Oldest', kind: 'number', cell: (node) => duration(node.SpoolAgeSeconds) },
+  { title: 'Lost', kind: 'number', cell: (node) => bytes(node.LostBytes) },
+  { title: 'Last error', kind: 'text', cell: (node) => visible(node.Error ?? 'None') },
+];
+
+/** @type {Column<Archive['Findings'][number]>[]} */
+const FINDING_COLUMNS = [
+  { title: 'Kind', cell: ({ Kind, Open }) => badge(words(Kind), Open ? 'bad' : 'plain') },
+  { title: 'Found', cell: (each) => time(each.Found) },
+  { title: 'Detail', kind: 'text', cell: (each) => visible(each.Detail, 1000) },
+];
+
+export default function ArchivePage() {
+  const archive = useLoad(() => callAsOperator('DescribeArchive'), [], 2 * REFRESH_MILLIS);
+  return html`${heading('Archive', archive.value?.Location ?? 'Holds what backups and restores need.')}
+  ${shown(archive, (answer) => {
+    const lags = answer.Tables.flatMap((each) => each.LagSeconds ?? []);
+    return answer.State === 'NONE'
+      ? notice("The cluster has no archive. The key 'archive' of the configuration names one.")
+      : [
+          answer.Error && notice(visible(answer.Error, 1000), 'bad'),
+          html`<div class="figures">
+            ${figure('State', words(answer.State), answer.Published && `Published ${time(answer.Published)}`)}
+            ${figure('Size', bytes(answer.StoredBytes), counted(answer.Layers ?? 0, 'layer'))}
+            ${figure('Longest lag', duration(lags.length > 0 ? Math.max(...lags) : undefined), counted(answer.Tables.length, 'table'))}
+          </div>`,
+          answer.Findings.length > 0 &&
+            card('Findings', listing({ columns: FINDING_COLUMNS, rows: answer.Findings, whenEmpty: '' })),
+          card(
+            'Tables',
+            listing({
+              columns: TABLE_COLUMNS,
+              rows: answer.Tables,
+              filter: { label: 'Find a table', text: (each) => each.Table },
+              whenEmpty: 'No table has point-in-time recovery or a backup.',
+            }),
+          ),
+          card('Spools', listing({ columns: NODE_COLUMNS, rows: answer.Nodes, whenEmpty: 'No node spools.' })),
+        ];
+  })}`;
+}

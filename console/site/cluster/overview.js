@@ -1,0 +1,74 @@
+import { useState } from 'preact/hooks';
+import { callAsOperator } from '../api/client.js';
+import { count, counted, duration, millis, percent } from '../ui/format.js';
+import { listing } from '../ui/grid.js';
+import { useLoad } from '../ui/hooks.js';
+import { html } from '../ui/html.js';
+import { card, choice, failure, figure, heading, notice, shown } from '../ui/parts.js';
+import { ALARM_COLUMNS } from './alarms.js';
+import { listNodes, REFRESH_MILLIS } from './calls.js';
+import { lackingReplicas } from './nodes.js';
+import { describeAvailability, SPANS, together, trafficPlots } from './traffic.js';
+
+/** @param {OperatorAnswers['ListNodes'] | undefined} nodes @param {Alarm[] | undefined} alarms */
+function health(nodes, alarms) {
+  if (!nodes || !alarms) {
+    return figure('Health', '…');
+  }
+  const lacking = nodes.Nodes.reduce((sum, node) => sum + lackingReplicas(node), 0);
+  if (nodes.HeardBy) {
+    return figure('Health', 'No quorum', 'The control plane does not answer', 'bad');
+  }
+  if (lacking > 0) {
+    return figure('Health', 'Degraded', html`<a href="#/nodes">${counted(lacking, 'replica')} not whole</a>`, 'warn');
+  }
+  const isCritical = alarms.some((alarm) => alarm.Severity === 'CRITICAL');
+  return alarms.length > 0
+    ? figure('Health', counted(alarms.length, 'alarm'), 'All replicas are whole', isCritical ? 'bad' : 'warn')
+    : figure('Health', 'Healthy', 'Replicas whole, no alarm', 'good');
+}
+
+/** @param {ClusterNode[]} nodes */
+function nodesFigure(nodes) {
+  const answering = nodes.filter((node) => node.Answers).length;
+  const zones = new Set(nodes.map((node) => node.Zone)).size;
+  return figure(
+    'Nodes',
+    `${answering} of ${nodes.length}`,
+    `answer, in ${counted(zones, 'zone')}`,
+    answering < nodes.length ? 'warn' : 'plain',
+  );
+}
+
+/** @param {Availability} answer */
+export function trafficFigures(answer) {
+  const { requests, failed, availability } = together(answer);
+  const tone = availability !== undefined && availability < answer.Objective ? 'bad' : 'plain';
+  return [
+    figure('Availability', percent(availability), `Objective ${percent(answer.Objective)}`, tone),
+    figure('Requests', count(requests), `${count(failed)} failed`),
+    figure('Reads, p99', millis(answer.Reads.P99Millis), `Median ${millis(answer.Reads.P50Millis)}`),
+    figure('Writes, p99', millis(answer.Writes.P99Millis), `Median ${millis(answer.Writes.P50Millis)}`),
+  ];
+}
+
+export default function Overview() {
+  const [seconds, setSeconds] = useState(SPANS[0][0]);
+  const nodes = useLoad(listNodes, [], REFRESH_MILLIS);
+  const alarms = useLoad(() => callAsOperator('ListAlarms'), [], REFRESH_MILLIS);
+  const traffic = useLoad(() => describeAvailability(seconds), [seconds], REFRESH_MILLIS);
+  const firing = alarms.value?.Alarms ?? [];
+  const error = nodes.error ?? alarms.error;
+  const silentSeconds = traffic.value?.SilentSeconds ?? 0;
+  return html`
+    ${heading('Overview', location.host, choice('Time span', seconds, setSeconds, SPANS))} ${failure(error)}
+    <div class="figures">
+      ${error ? figure('Health', 'Unknown', 'The last call has failed', 'bad') : health(nodes.value, alarms.value?.Alarms)}
+      ${nodes.value && !error ? nodesFigure(nodes.value.Nodes) : figure('Nodes', '…')}
+      ${traffic.value && trafficFigures(traffic.value)}
+    </div>
+    ${firing.length > 0 && card('Alarms', listing({ columns: ALARM_COLUMNS, rows: firing, whenEmpty: '' }))}
+    ${silentSeconds >= 1 && notice(html`No router answered for ${duration(silentSeconds)} of this time. <a href="#/availability">Availability</a> says when.`, 'warn')}
+    ${shown(traffic, trafficPlots)}
+  `;
+}

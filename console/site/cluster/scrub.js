@@ -1,0 +1,82 @@
+import { count, duration, time, words } from '../ui/format.js';
+import { listing } from '../ui/grid.js';
+import { html } from '../ui/html.js';
+import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
+import { usePages } from './calls.js';
+
+/** @import {Column} from '../ui/grid.js' */
+
+/** @param {ScrubbedGroup} group */
+const openFindings = (group) => (group.Findings ?? []).filter((finding) => finding.Open).length;
+
+/** @param {ScrubbedGroup} group */
+function state(group) {
+  if (!group.Answers || group.Overdue) {
+    return badge(group.Answers ? 'Overdue' : 'No answer', 'warn');
+  }
+  return group.Verified && !group.RunningPass
+    ? badge('Verified', 'good')
+    : badge(group.RunningPass ? 'Running' : 'Not yet due', 'plain');
+}
+
+/** @type {Column<ScrubbedGroup>[]} */
+const COLUMNS = [
+  { title: 'Table', cell: (group) => html`<span class="value">${group.Table}</span>` },
+  { title: 'Group', kind: 'number', cell: (group) => group.Group },
+  { title: 'State', cell: state },
+  { title: 'Verified', cell: (group) => time(group.Verified), rank: (group) => group.AgeSeconds ?? 0 },
+  { title: 'Copies compared', cell: (group) => group.LastPass?.Copies.join(', ') ?? '–' },
+  {
+    title: 'Findings',
+    cell: (group) =>
+      group.Findings?.map(
+        ({ Kind, Open, Node, Rows }) =>
+          html`<div>${badge(words(Kind), Open ? 'bad' : 'plain')} ${Node} ${Rows > 0 && `(${count(Rows)} rows)`}</div>`,
+      ),
+  },
+];
+
+/** @type {Column<OperatorAnswers['ListScrubs']['Nodes'][number]>[]} */
+const NODE_COLUMNS = [
+  { title: 'Node', cell: (node) => node.Node },
+  { title: 'Checked', cell: (node) => (node.Answers ? time(node.Checked) : badge('No answer', 'warn')) },
+  {
+    title: 'Damaged files',
+    kind: 'text',
+    cell: (node) => node.DamagedFiles && (node.DamagedFiles.join(', ') || 'None'),
+  },
+];
+
+export default function Scrub() {
+  const pages = usePages('ListScrubs');
+  return html`${heading('Scrub', html`Compares all copies of the data. <code>stator admin scrub --now</code> runs a pass.`)}
+  ${shown(pages, (all) => {
+    const groups = all.flatMap((page) => page.Groups);
+    const rows = groups.toSorted(
+      (a, b) => openFindings(b) - openFindings(a) || Number(b.Overdue ?? false) - Number(a.Overdue ?? false),
+    );
+    const verified = groups.filter((group) => group.Verified);
+    const open = groups.reduce((sum, group) => sum + openFindings(group), 0);
+    const overdue = groups.filter((group) => group.Overdue).length;
+    const oldest = verified.reduce((age, group) => Math.max(age, group.AgeSeconds ?? 0), 0);
+    return [
+      !all[0].On && notice('The scrub is off.', 'warn'),
+      html`<div class="figures">
+        ${figure('Verified', count(verified.length), `of ${count(groups.length)} partitions${all.at(-1)?.LastGroup ? ' so far' : ''}`)}
+        ${figure('Oldest verification', duration(verified.length > 0 ? oldest : undefined))}
+        ${figure('Overdue', count(overdue), 'partitions', overdue > 0 ? 'warn' : 'plain')}
+        ${figure('Open findings', count(open), '', open > 0 ? 'bad' : 'plain')}
+      </div>`,
+      card(
+        'Partitions',
+        listing({
+          columns: COLUMNS,
+          rows,
+          filter: { label: 'Find a table', text: (group) => group.Table },
+          whenEmpty: 'None.',
+        }),
+      ),
+      card('Files', listing({ columns: NODE_COLUMNS, rows: all[0].Nodes, whenEmpty: 'None.' })),
+    ];
+  })}`;
+}

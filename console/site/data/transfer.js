@@ -1,0 +1,143 @@
+// Import and export of a file.
+import { h } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { CONVERTED_MIB_MAX, EXPORTED_MIB_MAX, exportTable, itemOf, readFile, writeAll } from '../items/files.js';
+import { itemGrid } from '../items/item-grid.js';
+import { keyNames } from '../items/values.js';
+import { count, counted, visible } from '../ui/format.js';
+import { useAction, useLoad } from '../ui/hooks.js';
+import { html } from '../ui/html.js';
+import { button, card, checkbox, failure, field, notice, select, shown } from '../ui/parts.js';
+
+/** @import {Control, Messages} from '../items/files.js' */
+
+const PREVIEW_ITEMS = 5;
+/** @type {[string, string][]} */
+const ENCODINGS = ['', 'windows-1252', 'windows-1250', 'windows-1251', 'Shift_JIS', 'GB18030'].map((name) => [
+  name,
+  name || 'Unicode',
+]);
+
+/** Runs a transfer, which stops when the user says so or leaves the page. */
+function useTransfer() {
+  const action = useAction();
+  const abort = useRef(new AbortController());
+  const [done, setDone] = useState(0);
+  const [outcome, setOutcome] = useState('');
+  useEffect(() => () => abort.current.abort(), []);
+  const start = (/** @type {(control: Control) => Promise<string>} */ transfer) =>
+    action.run(async () => {
+      abort.current = new AbortController();
+      setDone(0);
+      setOutcome('');
+      setOutcome(await transfer({ signal: abort.current.signal, onProgress: setDone }));
+    });
+  const view = action.busy
+    ? html`<div class="row" role="status">${counted(done, 'item')} so far. Leaving this page stops it. ${button('Stop', () => abort.current.abort())}</div>`
+    : [
+        outcome && notice(outcome, 'good'),
+        failure(action.error),
+        action.error !== undefined && done > 0 && notice(`It had come to ${counted(done, 'item')}.`),
+      ];
+  return { start, view, busy: action.busy };
+}
+
+/** @param {{table: Table}} props */
+function Export({ table }) {
+  const transfer = useTransfer();
+  const save = (/** @type {'jsonl' | 'csv'} */ format) => () =>
+    transfer.start(async (control) => {
+      const { items, content } = await exportTable(table, format, control);
+      const link = Object.assign(document.createElement('a'), {
+        href: URL.createObjectURL(content),
+        download: `${table.TableName}.${format}`,
+      });
+      link.click();
+      setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+      return `Exported ${counted(items, 'item')} to ${link.download}.`;
+    });
+  return html`<div class="padded">
+    <p class="muted">
+      Both formats keep every type and digit. JSON Lines holds up to ${EXPORTED_MIB_MAX} MiB here, CSV ${CONVERTED_MIB_MAX} MiB.
+      ${' '}<code>stator export</code> has no limit.
+    </p>
+    <div class="row">${button('Export JSON Lines', save('jsonl'), { disabled: transfer.busy })} ${button('Export CSV', save('csv'), { disabled: transfer.busy })}</div>
+    ${transfer.view}
+  </div>`;
+}
+
+/** @param {string} text such as `price:N,zip:S` */
+const parseTypes = (text) =>
+  Object.fromEntries(
+    text
+      .split(',')
+      .filter((entry) => entry.trim())
+      .map((entry) => {
+        const parts = /^(.+):(S|N|B|BOOL|SS|NS|BS|L|M|ANY)$/.exec(entry.trim());
+        if (!parts) {
+          throw new Error(`"${entry.trim()}" is not a name with a type, such as price:N.`);
+        }
+        return parts.slice(1);
+      }),
+  );
+
+/** @param {Messages} messages @param {string} title @param {import('../ui/parts.js').Tone} tone */
+const messageList = ({ Count, First }, title, tone) =>
+  Count > 0 &&
+  html`<div class="notice messages ${tone}" tabindex="0">
+    <strong>${title}</strong>${First.map((message) => html`<div>${visible(message, 600)}</div>`)}
+    ${Count > First.length && `and ${count(Count - First.length)} more`}
+  </div>`;
+
+/** @param {{table: Table}} props */
+function Import({ table }) {
+  const [chosen, setChosen] = useState(/** @type {{file?: File, number: number}} */ ({ number: 0 }));
+  const [types, setTypes] = useState('');
+  const [Encoding, setEncoding] = useState('');
+  const [DecimalComma, setDecimalComma] = useState(false);
+  const transfer = useTransfer();
+  const { file } = chosen;
+  const read = useLoad(
+    async () => file && readFile(table, file, { Types: parseTypes(types), Encoding, DecimalComma }),
+    [chosen.number, types, Encoding, DecimalComma],
+  );
+  const choose = (/** @type {{target: HTMLInputElement}} */ event) =>
+    setChosen({ file: event.target.files?.[0], number: chosen.number + 1 });
+  const preview = (/** @type {Awaited<ReturnType<typeof readFile>> | undefined} */ content) => {
+    if (!content) {
+      return undefined;
+    }
+    const { requests, replaced, notes, badRows } = content;
+    const deletions = requests.filter((request) => request.DeleteRequest).length;
+    const write = () =>
+      transfer.start(
+        async (control) =>
+          `Imported ${count(await writeAll(table, requests, control))} of ${counted(requests.length, 'item')}.`,
+      );
+    return html`${messageList(notes, 'How the file was read', 'plain')}
+      ${messageList(badRows, `${counted(badRows.Count, 'bad row')} will be left out`, 'warn')}
+      ${replaced > 0 && notice(`Later rows with the same key replace ${counted(replaced, 'row')}.`, 'warn')}
+      ${deletions > 0 && notice(`The file deletes ${counted(deletions, 'item')}.`, 'warn')}
+      <div class="card">${itemGrid(requests.slice(0, PREVIEW_ITEMS).map(itemOf), keyNames(table.KeySchema), undefined, 'The file has no items.')}</div>
+      <div class="row">
+        ${button(`Import ${counted(requests.length, 'item')}`, write, { kind: 'primary', disabled: transfer.busy || requests.length === 0 })}
+        <span class="muted">They replace stored items with the same keys.</span>
+      </div>`;
+  };
+  // The file is read again when the field is left, not for each letter.
+  const typesField = html`<input placeholder="price:N,zip:S" onChange=${(/** @type {{target: HTMLInputElement}} */ event) => setTypes(event.target.value)} />`;
+  return html`<div class="padded">
+    <p class="muted">CSV, TSV, JSON, JSON Lines or Ion of up to ${CONVERTED_MIB_MAX} MiB, read as <code>stator import</code> reads it. You see the items before anything is written.</p>
+    <div class="fields">
+      ${field('File', html`<input type="file" onChange=${choose} />`)} ${field('Types (--types)', typesField)}
+      ${field('Encoding (--encoding)', select(Encoding, setEncoding, ENCODINGS))}
+      ${checkbox('Decimal comma', DecimalComma, setDecimalComma)}
+    </div>
+    ${file && shown(read, preview)} ${transfer.view}
+  </div>`;
+}
+
+/** @param {import('./table.js').TabProps} props */
+export default function Transfer({ table }) {
+  return [card('Import a file', h(Import, { table })), card('Export the table', h(Export, { table }))];
+}

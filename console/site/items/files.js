@@ -1,0 +1,149 @@
+// Files in and out. The server converts them, with the readers and writers of `stator import` and `stator export`.
+import { call, isError, post } from '../api/client.js';
+import { pause } from '../ui/hooks.js';
+import { keyNames } from './values.js';
+
+/** @typedef {{PutRequest?: {Item: Item}, DeleteRequest?: {Key: Item}}} WriteRequest */
+/** @typedef {{Count: number, First: string[]}} Messages */
+/** @typedef {{signal: AbortSignal, onProgress: (items: number) => void}} Control */
+
+const MIB = 1 << 20;
+export const CONVERTED_MIB_MAX = 10;
+export const EXPORTED_MIB_MAX = 200;
+const BATCH_ITEMS = 25;
+const BATCHES_AT_ONCE = 4;
+const TRIES_MAX = 12;
+const PASSING_ERRORS = [
+  'ProvisionedThroughputExceededException',
+  'ThrottlingException',
+  'RequestLimitExceeded',
+  'ServiceUnavailable',
+  'ServiceUnavailableException',
+  'InternalServerError',
+];
+
+/** @param {number} tries */
+const backOff = (tries) => pause(Math.min(3_000, 50 * 2 ** tries));
+
+/**
+ * Repeats a call that was throttled or found the cluster busy.
+ * @template T
+ * @param {() => Promise<T>} attempt
+ */
+async function patiently(attempt) {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (tries === TRIES_MAX || !PASSING_ERRORS.some((type) => isError(error, type))) {
+        throw error;
+      }
+      await backOff(tries);
+    }
+  }
+}
+
+/** @param {string} conversion @param {Table} table @param {object} options @param {BlobPart[]} content */
+async function convert(conversion, table, options, content) {
+  const KeyTypes = Object.fromEntries(
+    table.AttributeDefinitions.map((each) => [each.AttributeName, each.AttributeType]),
+  );
+  const line = JSON.stringify({ Table: table.TableName, Keys: keyNames(table.KeySchema), KeyTypes, ...options });
+  const body = new Uint8Array(await new Blob([line, '\n', ...content]).arrayBuffer());
+  return post(`/console/${conversion}`, { 'content-type': 'application/json' }, body);
+}
+
+/**
+ * Returns the bytes of a file, unpacked if it is gzip.
+ * @param {File} file
+ */
+async function contentOf(file) {
+  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+  const stream =
+    first === 0x1f && second === 0x8b ? file.stream().pipeThrough(new DecompressionStream('gzip')) : file.stream();
+  const reader = stream.getReader();
+  const read = () => reader.read().catch(() => Promise.reject(new Error(`${file.name} is damaged or cannot be read.`)));
+  const chunks = [];
+  let size = 0;
+  for (let chunk = await read(); !chunk.done; chunk = await read()) {
+    size += chunk.value.length;
+    if (size > CONVERTED_MIB_MAX * MIB) {
+      throw new Error(`${file.name} holds more than ${CONVERTED_MIB_MAX} MiB. Use stator import for it.`);
+    }
+    chunks.push(chunk.value);
+  }
+  return chunks;
+}
+
+/** @param {WriteRequest} request */
+export const itemOf = (request) => request.PutRequest?.Item ?? request.DeleteRequest?.Key ?? {};
+
+/**
+ * Reads a file and writes nothing. Of several rows with one key, the last stays.
+ * @param {Table} table
+ * @param {File} file
+ * @param {object} options
+ */
+export async function readFile(table, file, options) {
+  const response = await convert('read-file', table, { File: file.name, ...options }, await contentOf(file));
+  /** @type {{Requests: WriteRequest[], Notes: Messages, BadRows: Messages}} */
+  const { Requests, Notes, BadRows } = await response.json();
+  const keys = keyNames(table.KeySchema);
+  const byKey = new Map(
+    Requests.map((request) => [JSON.stringify(keys.map((name) => itemOf(request)[name])), request]),
+  );
+  return { requests: [...byKey.values()], replaced: Requests.length - byKey.size, notes: Notes, badRows: BadRows };
+}
+
+/** @param {Table} table @param {WriteRequest[]} requests @param {Control} control */
+export async function writeAll({ TableName }, requests, { signal, onProgress }) {
+  let next = 0;
+  let written = 0;
+  const lane = async () => {
+    while (next < requests.length && !signal.aborted) {
+      /** @type {object[]} */
+      let open = requests.slice(next, (next += BATCH_ITEMS));
+      for (let tries = 1; open.length > 0 && !signal.aborted; tries++) {
+        const { UnprocessedItems = {} } = await patiently(() =>
+          call('BatchWriteItem', { RequestItems: { [TableName]: open } }),
+        );
+        const left = Object.values(UnprocessedItems).flat();
+        onProgress((written += open.length - left.length));
+        open = left;
+        await (left.length > 0 && backOff(tries));
+      }
+    }
+  };
+  // After a failure the other lanes take no further batch, so that the count of written items is final.
+  const lanes = Array.from({ length: BATCHES_AT_ONCE }, () => lane().finally(() => (next = requests.length)));
+  await Promise.allSettled(lanes);
+  await Promise.all(lanes);
+  return written;
+}
+
+/** @param {Table} table @param {'jsonl' | 'csv'} format @param {Control} control */
+export async function exportTable(table, format, { signal, onProgress }) {
+  const mibMax = format === 'csv' ? CONVERTED_MIB_MAX : EXPORTED_MIB_MAX;
+  /** @type {Blob[]} */
+  const pages = [];
+  let items = 0;
+  /** @type {Item | undefined} */
+  let start;
+  do {
+    const request = { TableName: table.TableName, ConsistentRead: true, ExclusiveStartKey: start };
+    const { Items = [], LastEvaluatedKey } = await patiently(() => call('Scan', request));
+    pages.push(new Blob(Items.map((Item) => `${JSON.stringify({ Item })}\n`)));
+    if (signal.aborted) {
+      throw new Error('The export was stopped. No file was saved.');
+    }
+    if (pages.reduce((size, page) => size + page.size, 0) > mibMax * MIB) {
+      throw new Error(`The items are more than ${mibMax} MiB as JSON. No file was saved: use stator export.`);
+    }
+    onProgress((items += Items.length));
+    start = LastEvaluatedKey;
+  } while (start);
+  return {
+    items,
+    content: format === 'csv' ? await (await convert('write-csv', table, {}, pages)).blob() : new Blob(pages),
+  };
+}

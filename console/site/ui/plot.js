@@ -1,0 +1,109 @@
+// Plots over time, by uPlot.
+import { h } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { time } from './format.js';
+import { useLoad } from './hooks.js';
+import { html, loadLibrary } from './html.js';
+import { failure } from './parts.js';
+import { colour, useTheme } from './theme.js';
+
+/** @import uPlot from 'uplot' */
+/**
+ * @typedef {object} PlotProps
+ * @property {string} label
+ * @property {number} height
+ * @property {uPlot.AlignedData} data
+ * @property {() => Omit<uPlot.Options, 'width' | 'height'>} options read again when label, height or theme change
+ */
+
+const loadUPlot = () => Promise.all([loadLibrary('uplot/uPlot.min.css'), loadLibrary('uplot/uPlot.iife.min.js')]);
+
+/** @param {PlotProps} props */
+function Plot({ label, height, data, options }) {
+  const element = useRef(/** @type {HTMLDivElement | null} */ (null));
+  const instance = useRef(/** @type {uPlot | null} */ (null));
+  const library = useLoad(loadUPlot, []);
+  const theme = useTheme();
+  useLayoutEffect(() => {
+    const box = element.current;
+    if (!library.value || !box) {
+      return undefined;
+    }
+    const created = new window.uPlot({ ...options(), width: box.clientWidth, height }, data, box);
+    const resizes = new ResizeObserver(() => created.setSize({ width: box.clientWidth, height }));
+    resizes.observe(box);
+    instance.current = created;
+    return () => {
+      resizes.disconnect();
+      created.destroy();
+    };
+  }, [library.value, theme, label, height]);
+  useLayoutEffect(() => instance.current?.setData(data), [data]);
+  return html`${failure(library.error)}<div class="plot" role="img" aria-label=${label} ref=${element} style=${{ minHeight: `${height}px` }}></div>`;
+}
+
+/** @param {PlotProps} props */
+export const plot = (props) => h(Plot, props);
+
+/** @returns {uPlot.Axis} */
+export const axis = () => ({
+  stroke: colour('muted'),
+  font: `11px ${getComputedStyle(document.body).fontFamily}`,
+  grid: { stroke: colour('line'), width: 1 },
+  ticks: { show: false },
+});
+
+/** @returns {uPlot.Axis} */
+export const timeAxis = () => ({
+  ...axis(),
+  size: 28,
+  space: 80,
+  grid: { show: false },
+  values: (_plot, ticks, _axis, _space, step) =>
+    ticks.map((tick) => (step >= 86_400 ? time(tick).slice(5, 10) : time(tick).slice(11, step >= 60 ? 16 : 19))),
+});
+
+/** @typedef {{label: string, hue: string, values: (number | undefined)[], isDashed?: boolean, isFilled?: boolean}} Line */
+
+/**
+ * @param {string} label
+ * @param {number[]} times
+ * @param {Line[]} lines an undefined value leaves a gap
+ * @param {(value: number) => string} format
+ * @param {uPlot.Range.Function} [range]
+ */
+export const linePlot = (label, times, lines, format, range = (_plot, _min, max) => [0, max * 1.1 || 1]) =>
+  plot({
+    label,
+    height: 170,
+    data: [times, ...lines.map(({ values }) => values.map((value) => value ?? null))],
+    options: () => ({
+      padding: [12, 16, 0, 0],
+      cursor: { y: false, drag: { x: false }, sync: { key: 'time' } },
+      scales: { y: { range } },
+      axes: [timeAxis(), { ...axis(), size: 66, values: (_plot, ticks) => ticks.map(format) }],
+      series: [
+        { label: ' ', class: 'time', value: (_plot, value) => (value === null ? '' : time(value)) },
+        ...lines.map((line) => ({
+          label: line.label,
+          stroke: colour(line.hue),
+          fill: line.isFilled ? colour(line.hue).replace(')', ', 0.1)') : undefined,
+          width: line.isDashed ? 1 : 1.75,
+          dash: line.isDashed ? [4, 4] : undefined,
+          points: { show: false, size: 4, filter: lonePoints },
+          value: (/** @type {uPlot} */ _plot, /** @type {number | null} */ value) =>
+            value === null ? '' : format(value),
+        })),
+      ],
+    }),
+  });
+
+/**
+ * A value between two gaps has no line, so it gets a dot.
+ * @param {uPlot} shown
+ * @param {number} series
+ */
+function lonePoints(shown, series) {
+  const values = Array.from(shown.data[series], (value) => typeof value === 'number');
+  return values.flatMap((has, i) => (has && !values[i - 1] && !values[i + 1] ? [i] : []));
+}

@@ -1,0 +1,215 @@
+// The console in Chromium, on plain HTTP at a name that is not local.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, afterEach, before, test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { CLUSTER_PAGES } from '../site/pages.js';
+import { AWKWARD, MARKUP } from './awkward.js';
+import {
+  api,
+  createTable,
+  editorText,
+  launch,
+  openTab,
+  OPERATOR,
+  press,
+  see,
+  signIn,
+  SITE,
+  TENANT,
+  type,
+  until,
+  visit,
+} from './browser.js';
+
+const launched = launch();
+let page;
+
+const stored = async (TableName, id) =>
+  (await api('GetItem', { TableName, Key: { id: { S: id } }, ConsistentRead: true })).Item;
+const column = (number) => page.locator(`tbody td:nth-child(${number})`).allTextContents();
+const choose = (name, content) =>
+  page
+    .getByLabel('File', { exact: true })
+    .setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(content) });
+
+before(async () => {
+  const stream = { StreamSpecification: { StreamEnabled: true, StreamViewType: 'NEW_AND_OLD_IMAGES' } };
+  await Promise.all([
+    createTable('things', { id: 'S' }, stream),
+    createTable('copies', { id: 'S' }),
+    createTable('numbered', { id: 'S', n: 'N' }),
+    createTable('of-the-tenant', { id: 'S' }, {}, TENANT),
+  ]);
+  await api('PutItem', { TableName: 'things', Item: AWKWARD });
+  page = await openTab(await launched);
+});
+afterEach(() => assert.deepEqual(page.problems.splice(0), []));
+after(async () => (await launched).close());
+
+test('a key is needed, an account sees its own tables, and the cluster is for operators', async () => {
+  assert.equal(await page.evaluate(() => typeof crypto.subtle), 'undefined');
+  await signIn(page, { ...TENANT, secret: 'wrong' });
+  await see(page, 'InvalidSignatureException');
+  await signIn(page, TENANT);
+  await see(page, 'of-the-tenant');
+  assert.deepEqual(await column(1), ['of-the-tenant']);
+  await visit(page, 'nodes');
+  await see(page, 'For operators');
+  await press(page, 'Sign out');
+  await signIn(page, OPERATOR);
+  await see(page, 'Zone c');
+  assert.deepEqual(await page.context().cookies(), []);
+});
+
+test('stored text stays text, and an edit changes only what was edited', async () => {
+  await visit(page, 'tables/things');
+  await page.getByRole('cell', { name: MARKUP }).waitFor();
+  assert.equal(await page.locator('main img, main script').count(), 0);
+  await press(page, 'Open');
+  await type(page, (await editorText(page)).replace('"007"', '"008"'));
+  await page.keyboard.press('Control+Enter');
+  await see(page, 'The item is saved');
+  assert.deepEqual(await stored('things', 'awkward'), { ...AWKWARD, zip: { S: '008' } });
+
+  await press(page, 'Open');
+  await type(page, (await editorText(page)).replace('"008"', '"009"'));
+  await api('PutItem', { TableName: 'things', Item: AWKWARD });
+  await press(page, 'Save');
+  await see(page, 'Somebody has changed');
+  await page.keyboard.press('Escape');
+  assert.deepEqual(await stored('things', 'awkward'), AWKWARD);
+});
+
+test('an item is created, never over another, and deleted', async () => {
+  await press(page, 'Create item');
+  await type(page, '{"id": "awkward"}');
+  await press(page, 'Save');
+  await see(page, 'exists already');
+  await type(page, `{"id": "new", "n": ${AWKWARD.digits.N}}`);
+  await press(page, 'Save');
+  await see(page, 'The item is created');
+  assert.deepEqual((await stored('things', 'new')).n, AWKWARD.digits);
+  await page
+    .getByRole('row')
+    .filter({ has: page.getByText('new', { exact: true }) })
+    .getByText('Open')
+    .click();
+  await press(page, 'Delete…');
+  await press(page, 'Delete item');
+  await see(page, 'The item is deleted');
+  assert.equal(await stored('things', 'new'), undefined);
+});
+
+test('the stream shows old records and new ones', async () => {
+  await visit(page, 'tables/things/stream');
+  await press(page, 'From the oldest');
+  await see(page, '5 records');
+  await api('PutItem', { TableName: 'things', Item: AWKWARD });
+  await api('PutItem', { TableName: 'things', Item: { id: { S: 'as it comes' } } });
+  await see(page, 'as it comes');
+});
+
+for (const format of ['JSON Lines', 'CSV']) {
+  test(`an item survives export and import as ${format}`, async () => {
+    await visit(page, 'tables/things/files');
+    const [download] = await Promise.all([page.waitForEvent('download'), press(page, `Export ${format}`)]);
+    const content = readFileSync(await download.path());
+    assert.ok(content.includes(format === 'CSV' ? `"'=HYPERLINK` : '"=HYPERLINK'));
+    await api('DeleteItem', { TableName: 'copies', Key: { id: AWKWARD.id } });
+    await visit(page, 'tables/copies/files');
+    await see(page, '/ copies');
+    await choose(download.suggestedFilename(), format === 'CSV' ? content : gzipSync(content));
+    await press(page, 'Import 2 items');
+    await see(page, 'Imported 2 of 2');
+    assert.deepEqual(await stored('copies', 'awkward'), AWKWARD);
+  });
+}
+
+test('an import names its bad rows, and Query, Scan and PartiQL page through the others', async () => {
+  await visit(page, 'tables/numbered/files');
+  await see(page, '/ numbered');
+  await choose('n.csv', ['id;n', 'a;none', 'a;7', ...Array.from({ length: 60 }, (_, n) => `a;${n}`)].join('\r\n'));
+  await see(page, 'n.csv:2:');
+  await see(page, 'replace 1 row');
+  await press(page, 'Import 60 items');
+  await see(page, 'Imported 60 of 60');
+
+  await visit(page, 'tables/numbered/items');
+  await press(page, 'Add filter');
+  await page.getByLabel('Attribute').fill('n');
+  await page.getByLabel('Condition').selectOption('>=');
+  await page.getByLabel('Type').selectOption('N');
+  await page.getByLabel('Value').fill('32');
+  await press(page, 'Run');
+  await until(async () => (await column(3))[0] === '32');
+  await press(page, 'Next');
+  await see(page, 'Page 2');
+  assert.deepEqual(await column(3), ['57', '58', '59']);
+
+  await press(page, 'Remove');
+  await press(page, 'Query');
+  await page.getByLabel('id (String)').fill('a');
+  await page.getByLabel('n (Number)').selectOption('<');
+  await page.getByLabel('Value').fill('2');
+  await page.getByLabel('Descending').check();
+  await press(page, 'Run');
+  await see(page, '2 items');
+  assert.deepEqual(await column(3), ['1', '0']);
+
+  await visit(page, 'partiql');
+  await type(page, `SELECT n FROM "numbered" WHERE id = 'a'`);
+  await press(page, 'Run');
+  await press(page, 'Next');
+  await see(page, 'Page 2 · 10 items');
+});
+
+test('a table is created, and deleted once its name is typed', async () => {
+  await visit(page, 'tables');
+  await press(page, 'Create table');
+  await page.getByLabel('Name').fill('short-lived');
+  await page.getByLabel('Partition key').fill(MARKUP);
+  await page.keyboard.press('Enter');
+  await see(page, 'There are no items yet');
+  await visit(page, 'tables/short-lived/details');
+  await press(page, 'Delete table…');
+  await page.getByLabel("Type the table's name").fill('short-lived');
+  await page.keyboard.press('Enter');
+  await until(async () => !(await api('ListTables', {})).TableNames.includes('short-lived'));
+});
+
+test('every other page shows without an error, and fits a phone', async () => {
+  await page.setViewportSize({ width: 390, height: 800 });
+  for (const name of [...CLUSTER_PAGES.map((each) => each.name), 'backups', 'tables/things/backups']) {
+    await visit(page, name);
+    await page.waitForFunction(
+      (title) => document.querySelector('h1')?.textContent.toLowerCase().endsWith(title),
+      name.split('/')[1] ?? name,
+    );
+    await page.waitForFunction(() => !document.querySelector('.loading, .plot:empty'));
+    assert.deepEqual(await page.getByRole('alert').allTextContents(), [], name);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390, name);
+  }
+});
+
+test('the policy stops inline scripts, and another origin can call only the API', async () => {
+  const ran = await page.evaluate(() => {
+    document.head.append(Object.assign(document.createElement('script'), { text: 'window.ran = true' }));
+    return window.ran;
+  });
+  assert.equal(ran, undefined);
+  await page.goto(SITE.replace('stator.test', 'other.test'));
+  const readable = (path, target) =>
+    page.evaluate(
+      ([url, name]) =>
+        fetch(url, name ? { method: 'POST', headers: { 'x-amz-target': name } } : {}).then(
+          () => true,
+          () => false,
+        ),
+      [SITE + path, target],
+    );
+  assert.ok(await readable('/', 'DynamoDB_20120810.ListTables'));
+  assert.ok(!(await readable('/', 'StatorAdmin_20261221.ListNodes')));
+  assert.ok(!(await readable('/console/settings.json')));
+  page.problems.length = 0;
+});
