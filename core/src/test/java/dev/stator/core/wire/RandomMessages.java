@@ -122,7 +122,7 @@ final class RandomMessages {
         }
         return switch (type.getSimpleName()) {
             case "boolean" -> random.nextBoolean();
-            case "int" -> random.nextInt() >>> 1 >>> random.nextInt(31);
+            case "int", "Integer" -> random.nextInt() >>> 1 >>> random.nextInt(31);
             case "long", "Long" -> random.nextLong() >> random.nextInt(63);
             case "double" -> random.nextInt(1_000_000) / 8.0;
             case "String" -> text();

@@ -57,7 +57,7 @@ class ConsoleDoorTest {
         try (HttpServer server = Servers.start(Servers.ECHO);
                 RawClient client = new RawClient(server)) {
             assertThat(client.exchange(get("/console/settings.json", "")).status()).isEqualTo(404);
-            assertThat(client.exchange(readFile(OPTIONS + "id\na\n")).status()).isEqualTo(404);
+            assertThat(client.exchange(readFile(OPTIONS + "id\na\n")).status()).isEqualTo(400);
         }
     }
 
