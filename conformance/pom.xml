@@ -11,6 +11,10 @@
   <name>Stator conformance</name>
   <description>Tests through real clients, and the tests of the code's structure.</description>
 
+  <properties>
+    <forkCount>2</forkCount> <!-- Two classes of tests at a time: much of their time is waiting. -->
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-simulator</artifactId><scope>test</scope></dependency>

@@ -9,7 +9,6 @@ import dev.stator.tools.poweroff.PowerOffRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,19 +22,13 @@ class PowerOffTest {
     /** Begins with a cut of all nodes, after which nothing is left of a log without syncs. */
     private static final long SEED_OF_ALL = 8;
 
-    private static final List<String> PROGRAM =
-            Stream.concat(
-                            ThreeProcesses.JAVA.stream(),
-                            Stream.of(
-                                    "-cp", ThreeProcesses.CLASS_PATH, "dev.stator.server.cli.Main"))
-                    .toList();
-
     private final List<String> events = new ArrayList<>();
 
     private PowerOffResult run(Path directory, long seed, int cuts, boolean syncsLog)
             throws Exception {
         return PowerOffRun.run(
-                new PowerOffPlan(PROGRAM, directory, seed, cuts, syncsLog), events::add);
+                new PowerOffPlan(ServerProgram.current(List.of()), directory, seed, cuts, syncsLog),
+                events::add);
     }
 
     @Test

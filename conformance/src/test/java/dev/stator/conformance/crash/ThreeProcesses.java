@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.stator.conformance.clients.KeyedTable;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -41,19 +40,11 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
 final class ThreeProcesses {
     static final List<String> NAMES = List.of("alpha", "beta", "gamma");
 
-    /** Starts a virtual machine that lives for seconds, beside others. */
-    static final List<String> JAVA =
-            List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "-Djava.library.path="
-                            + Path.of("../server/target/lib/native").toAbsolutePath(),
-                    "--enable-native-access=ALL-UNNAMED",
-                    "--sun-misc-unsafe-memory-access=allow");
-
-    static final String CLASS_PATH =
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    /**
+     * Addresses of this process of tests: at 127.0.0.1 a connection of anybody could take the port
+     * of a node that is away.
+     */
+    private static final String NETWORK = "127.1." + ProcessHandle.current().pid() % 256 + ".";
 
     private static final long EXIT_SECONDS_MAX = 30;
     private static final Duration CALL_TIME_MAX = Duration.ofSeconds(20);
@@ -71,7 +62,7 @@ final class ThreeProcesses {
     private final List<String> javaOptions;
 
     ThreeProcesses(Path directory, String... javaOptions) throws IOException {
-        this.javaOptions = List.of(javaOptions);
+        this.javaOptions = Stream.concat(Stream.of("-Xmx512m"), Stream.of(javaOptions)).toList();
         this.directory = directory;
         for (String name : NAMES) {
             add(name);
@@ -83,7 +74,7 @@ final class ThreeProcesses {
     }
 
     private void add(String name) throws IOException {
-        String host = "127.0.0." + (entries.size() + 1);
+        String host = NETWORK + (entries.size() + 1);
         String http = host + ":" + freePort(host);
         endpoints.put(name, URI.create("http://" + http));
         rpcAddresses.put(name, new InetSocketAddress(host, freePort(host)));
@@ -104,7 +95,7 @@ final class ThreeProcesses {
         add(name);
         Path own = directory.resolve(name + ".yaml");
         Files.writeString(own, "nodes:\n" + entries.get(name) + entries.get(member));
-        start(name, CLASS_PATH, own, "--join");
+        start(name, program(), own, "--join");
     }
 
     /** The processes must know each other's ports before they start. */
@@ -116,18 +107,18 @@ final class ThreeProcesses {
     }
 
     void start(String name) throws IOException {
-        start(name, CLASS_PATH, config);
+        start(name, program(), config);
     }
 
     /** Starts a node whose configuration file has this line, too. */
     void startWith(String name, String line) throws IOException {
         Path own = directory.resolve(name + ".yaml");
-        start(name, CLASS_PATH, Files.writeString(own, line + "\n" + Files.readString(config)));
+        start(name, program(), Files.writeString(own, line + "\n" + Files.readString(config)));
     }
 
     /** Starts a node of another version: its classes are in the archive. */
     void startReleased(String name, Path archive) throws IOException {
-        start(name, archive + File.pathSeparator + CLASS_PATH, config);
+        start(name, ServerProgram.released(archive, javaOptions), config);
     }
 
     /**
@@ -137,19 +128,14 @@ final class ThreeProcesses {
      */
     URI startWithNewDisk(String name) throws IOException {
         int port = freePort("127.0.0.1");
-        start(
-                name,
-                CLASS_PATH,
-                config,
-                "--disk-replaced",
-                "--metrics-port",
-                Integer.toString(port));
+        start(name, program(), config, "--disk-replaced", "--metrics-port", Integer.toString(port));
         return URI.create("http://127.0.0.1:" + port + "/metrics");
     }
 
     /** Makes certificates for all nodes, in a directory beside the configuration. */
     void makeCertificates() throws IOException, InterruptedException {
-        List<String> command = command(CLASS_PATH, "certificates");
+        List<String> command = new ArrayList<>(program());
+        command.add("certificates");
         command.add("--dir=" + directory.resolve("certificates"));
         command.addAll(NAMES);
         Process made = new ProcessBuilder(command).inheritIO().start();
@@ -158,18 +144,14 @@ final class ThreeProcesses {
         }
     }
 
-    private List<String> command(String classPath, String name) {
-        List<String> command = new ArrayList<>(JAVA);
-        command.add("-Xmx512m");
-        command.addAll(javaOptions);
-        command.addAll(List.of("-cp", classPath, "dev.stator.server.cli.Main", name));
-        return command;
+    private List<String> program() {
+        return ServerProgram.current(javaOptions);
     }
 
-    private void start(String name, String classPath, Path config, String... flags)
+    private void start(String name, List<String> program, Path config, String... flags)
             throws IOException {
-        List<String> command = command(classPath, "node");
-        command.addAll(List.of("--config", config.toString(), "--name", name));
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of("node", "--config", config.toString(), "--name", name));
         command.addAll(List.of(flags));
         Process process =
                 new ProcessBuilder(command)
