@@ -12,6 +12,7 @@ public enum AlarmKind {
     NO_QUORUM("NoQuorum", Severity.CRITICAL, 0),
     NO_LEADER("NoLeader", Severity.CRITICAL, 60),
     NODE_UNHEARD("NodeUnheard", Severity.WARNING, 30),
+    NODE_WAS_SILENT("NodeWasSilent", Severity.WARNING, 0),
     REPLICAS_MISSING("ReplicasMissing", Severity.WARNING, 60),
     REPLICAS_DAMAGED("ReplicasDamaged", Severity.CRITICAL, 0),
     SCRUB_FINDING("ScrubFinding", Severity.CRITICAL, 0),

@@ -143,17 +143,20 @@ final class RequestRun implements OperationContext {
 
     @Override
     public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
-        arrival.requester().uses(tableName);
         Answer<Optional<TableDescriptor>> answer =
                 new Answer<>(found -> {
-                    restsOnDoubt |= found.isPresent() && !core.directory().isSureOf(found.get());
                     if (found.isPresent()) {
+                        restsOnDoubt |= !core.directory().isSureOf(found.get());
                         noteTable(found.get());
+                        arrival.requester().uses(tableName);
                     }
                     then.accept(found);
                 });
         Runnable failed =
-                () -> fail(mayHaveWritten ? Failures.NO_ANSWER_IN_TIME : Failures.NO_METADATA);
+                () -> {
+                    arrival.requester().uses(tableName);
+                    fail(mayHaveWritten ? Failures.NO_ANSWER_IN_TIME : Failures.NO_METADATA);
+                };
         TableSearch search = new TableSearch(core, accountId(), tableName, answer, failed);
         if (ask(search, answer)) {
             search.start();

@@ -58,7 +58,10 @@ public final class Router {
 
         void fail(ApiError error);
 
-        /** The request looks up a table of its account. That may happen more than once. */
+        /**
+         * The request uses a table of its account that is not known to be missing. It may be told
+         * twice.
+         */
         default void uses(String tableName) {}
 
         /**

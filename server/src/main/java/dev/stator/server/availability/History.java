@@ -35,6 +35,9 @@ final class History {
     /** Each other series gets this part of the size that the tables get. */
     private static final int OTHERS_PART = 8;
 
+    /** A shorter freeze is recorded, and raises no alarm. */
+    private static final long GRAVE_FREEZE_MILLIS = 5_000;
+
     private static final int DAY_SECONDS = 86_400;
 
     /**
@@ -51,6 +54,7 @@ final class History {
     private final Run run;
     private final Map<Subject.Kind, CountSeries> series = new EnumMap<>(Subject.Kind.class);
     private final RecordFiles silences;
+    private Optional<Silence> lastFault = Optional.empty();
     private boolean hasPulseFile;
     private Optional<IOException> pulseFailure = Optional.empty();
 
@@ -136,7 +140,12 @@ final class History {
 
     /** A silence is filed under the second in which it ends. */
     private void record(Silence silence) {
-        if (silence.fromMillis() < silence.toMillis()) {
+        long millis = silence.toMillis() - silence.fromMillis();
+        if (silence.cause() == Silence.Cause.DIED
+                || (silence.cause() == Silence.Cause.FROZEN && millis >= GRAVE_FREEZE_MILLIS)) {
+            lastFault = Optional.of(silence);
+        }
+        if (millis > 0) {
             BinaryWriter content = new BinaryWriter();
             silence.write(content);
             silences.append(secondOf(silence.toMillis()), content.toByteArray());
@@ -153,20 +162,26 @@ final class History {
                 Stream.of(silences));
     }
 
-    /** Records what was measured, and that the process runs. */
-    void tick(Measures.Batch batch, long nowMillis) {
+    /** Records what was measured, and until when the process has served. */
+    void tick(Measures measures, long nowMillis) {
+        Measures.Batch batch = measures.takeForHistory();
         for (Sample sample : batch.samples()) {
             sample.kinds().forEach((kind, counts) -> series(kind).add(sample.second(), counts));
         }
         batch.silences().forEach(this::record);
         series.values().forEach(each -> each.tick(secondOf(nowMillis)));
         files().forEach(RecordFiles::retry);
-        beat(nowMillis, false);
+        beat(measures.servedUntilMillis(nowMillis), false);
     }
 
     void stop(long nowMillis) {
         series.values().forEach(CountSeries::flush);
         beat(nowMillis, true);
+    }
+
+    /** Returns the latest death or long freeze that this run has recorded. */
+    Optional<Silence> lastFault() {
+        return lastFault;
     }
 
     /** Returns why the disk does not take the history at present. */

@@ -4,6 +4,7 @@ import dev.stator.core.alarms.AlarmKind;
 import dev.stator.core.alarms.Condition;
 import dev.stator.core.availability.HistoryQuery;
 import dev.stator.core.availability.NodeHistory;
+import dev.stator.core.availability.Silence;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.server.launch.StartFailures;
@@ -14,6 +15,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,9 @@ final class HistoryThread implements AutoCloseable {
     /** A node counts as unheard after about a lease, which a tick notices half a tick later. */
     private static final long NOTICED_AFTER_MILLIS = 1_700;
 
+    /** A death or a freeze is an alarm for so long after its end. */
+    private static final long FAULT_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
     private static final Duration STOP_TIME_MAX = Duration.ofSeconds(2);
     private static final AdminResponse BUSY =
             new AdminResponse.Failed(
@@ -54,6 +60,7 @@ final class HistoryThread implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile Optional<IOException> openFailure = Optional.empty();
     private volatile Optional<IOException> writeFailure = Optional.empty();
+    private volatile Optional<Silence> lastFault = Optional.empty();
 
     HistoryThread(String node, Measures measures) {
         this.node = node;
@@ -96,7 +103,8 @@ final class HistoryThread implements AutoCloseable {
             isLast = isClosed;
             try {
                 long nowMillis = System.currentTimeMillis();
-                history.tick(measures.takeForHistory(), nowMillis);
+                history.tick(measures, nowMillis);
+                lastFault = history.lastFault();
                 writeFailure = history.failure();
                 List<String> unheard = place.unheard().get();
                 unheardSinceMillis.keySet().retainAll(unheard);
@@ -129,11 +137,37 @@ final class HistoryThread implements AutoCloseable {
                     NodeHistory answer =
                             history.read(query, node, () -> System.nanoTime() - deadlineNanos < 0);
                     unheardSinceMillis.forEach(answer::hasNotHeard);
+                    long nowMillis = System.currentTimeMillis();
+                    long servedMillis = measures.servedUntilMillis(nowMillis);
+                    if (servedMillis < nowMillis) {
+                        answer.add(new Silence(servedMillis, nowMillis, Silence.Cause.FROZEN));
+                    }
                     reply.accept(new AdminResponse.History(answer.encode()));
                 });
         if (!isTaken) {
             reply.accept(BUSY);
         }
+    }
+
+    /** Returns a recent death or freeze of this process, which could raise no alarm meanwhile. */
+    List<Condition> faults() {
+        return lastFault
+                .filter(fault -> System.currentTimeMillis() - fault.toMillis() < FAULT_MILLIS)
+                .map(fault ->
+                        new Condition(
+                                AlarmKind.NODE_WAS_SILENT,
+                                "",
+                                "the node gave no answers for %d s from %s: %s"
+                                        .formatted(
+                                                TimeUnit.MILLISECONDS.toSeconds(
+                                                        fault.toMillis() - fault.fromMillis()),
+                                                Instant.ofEpochMilli(fault.fromMillis())
+                                                        .truncatedTo(ChronoUnit.SECONDS),
+                                                fault.cause() == Silence.Cause.DIED
+                                                        ? "it was killed, or its machine failed"
+                                                        : "it was frozen")))
+                .stream()
+                .toList();
     }
 
     List<Condition> conditions() {

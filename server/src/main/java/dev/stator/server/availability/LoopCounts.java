@@ -22,7 +22,7 @@ public final class LoopCounts {
     public static final long TICK_MILLIS = 250;
 
     /** A shorter pause shows in the latencies only. */
-    private static final long FROZEN_MILLIS_MIN = 1_500;
+    static final long FROZEN_MILLIS_MIN = 1_500;
 
     /** A table is forgotten once it has had no request between two sweeps. */
     private static final long SWEEP_TICKS = TimeUnit.MINUTES.toMillis(5) / TICK_MILLIS;
@@ -94,6 +94,7 @@ public final class LoopCounts {
             measures.add(new Silence(tickMillis, nowMillis, Silence.Cause.FROZEN));
         }
         tickMillis = nowMillis;
+        measures.ticked(this, nowMillis);
         for (Slot slot : counted) {
             measures.add(slot.subject, slot.counts, nowMillis);
             slot.counts.clear();

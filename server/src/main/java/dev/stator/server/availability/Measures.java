@@ -44,6 +44,7 @@ public final class Measures {
     private final Map<Subject.Kind, Counts> totals = new EnumMap<>(Subject.Kind.class);
     private final Map<String, Set<String>> applications = new HashMap<>();
     private long applicationsDay;
+    private final Map<LoopCounts, Long> tickMillis = new HashMap<>();
 
     /** Counts requests of a canary or an application, which each took the given time. */
     public void report(Subject subject, Access access, long requests, long failed, long nanosEach) {
@@ -98,6 +99,16 @@ public final class Measures {
             long fromMillis = silences.removeLast().fromMillis();
             silences.add(new Silence(fromMillis, silence.toMillis(), silence.cause()));
         }
+    }
+
+    synchronized void ticked(LoopCounts loop, long nowMillis) {
+        tickMillis.put(loop, nowMillis);
+    }
+
+    /** Returns the present, or since when an event loop is frozen. */
+    synchronized long servedUntilMillis(long nowMillis) {
+        long oldest = tickMillis.values().stream().min(Long::compare).orElse(nowMillis);
+        return nowMillis - oldest < LoopCounts.FROZEN_MILLIS_MIN ? nowMillis : oldest;
     }
 
     synchronized Batch takeForHistory() {

@@ -61,6 +61,11 @@ public final class Watch implements AutoCloseable {
         return alarms;
     }
 
+    /** Makes an alarm of each death and long freeze. On a developer's machine these are routine. */
+    public void alarmOnSilences() {
+        alarms.add(history::faults);
+    }
+
     /** Ends the silence of the process. Call it once the process takes requests. */
     public void start(Place place, UUID cluster, List<URI> receivers) {
         history.start(place);

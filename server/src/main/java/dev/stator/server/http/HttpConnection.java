@@ -300,7 +300,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
-        exchange.endsWith(error);
         exchange.count(RequestOutcome.of(error));
         Overload.of(error).ifPresent(loop.meter()::refused);
         respond(exchange, server.responses().error(exchange, error, channel.alloc()));

@@ -7,7 +7,6 @@ import dev.stator.core.operations.api.ExecuteStatementRequest;
 import dev.stator.core.operations.api.ExecuteTransactionRequest;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.StatementText;
-import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.server.availability.LoopCounts;
 import dev.stator.server.availability.Measures;
@@ -54,7 +53,7 @@ abstract class MeasuredRequest {
         request = read;
     }
 
-    /** The router looks this table up for the request. */
+    /** The router has looked this table up for the request. */
     final void uses(String tableName) {
         if (table == null) {
             table = tableName;
@@ -63,14 +62,6 @@ abstract class MeasuredRequest {
                 moreTables = new LinkedHashSet<>();
             }
             moreTables.add(tableName);
-        }
-    }
-
-    /** Keeps a name that is no table's out of the history. */
-    final void endsWith(ApiError error) {
-        if (error instanceof ApiError.ResourceNotFound) {
-            table = null;
-            moreTables = null;
         }
     }
 

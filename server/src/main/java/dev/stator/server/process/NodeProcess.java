@@ -286,6 +286,7 @@ final class NodeProcess implements RunningServer {
     private void startWatch(
             ClientListener server, NodeFiles files, Genesis genesis, HealthWatch health) {
         server.countInto(watch.measures());
+        watch.alarmOnSilences();
         watch.start(
                 new Watch.Place(
                         Optional.of(config.self().dataDir().resolve(Watch.DIRECTORY)),

@@ -293,7 +293,7 @@ class ConfigFileTest {
                 "port:                      | 1: port: has no value",
                 "port: [1]                  | 1: port: expected a single value",
                 "port: {a: 1}               | 1: port: expected a single value",
-                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, metrics, scrubPeriod, scrubRate",
+                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, console, metrics, scrubPeriod, scrubRate",
                 "scrubPeriod: 0s | 1: scrubPeriod: '0s' is not a period from 1s to 365d",
                 "throttling: on | 1: throttling: 'on' is not one of off, report, provisioned",
                 "scrubRate: fast | 1: scrubRate: 'fast' is not a number of MiB per second",
@@ -405,5 +405,23 @@ class ConfigFileTest {
     void embeddedClusterHasAsManyZonesAsAGroupHasReplicas() {
         List<String> zones = EmbeddedConfig.ZONES;
         assertThat(zones).hasSize(ConfigFile.ZONES).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aWebhookWithoutAPathIsAnAlertmanagerAndABadOneIsNotRepeated() {
+        String urls = "alarmWebhooks: [http://127.0.0.1:9093, 'https://u:p@127.0.0.2/hook?to=x']\n";
+        NodeConfig config =
+                ConfigFile.parse(urls + CLUSTER, FILE)
+                        .node("alpha", Optional.empty(), Optional.empty());
+        assertThat(config.alarms().webhooks())
+                .map(Object::toString)
+                .containsExactly(
+                        "http://127.0.0.1:9093/api/v2/alerts", "https://u:p@127.0.0.2/hook?to=x");
+        assertThatThrownBy(() ->
+                        ConfigFile.parse("alarmWebhooks: u:secret@127.0.0.1:9093\n" + CLUSTER, FILE)
+                                .node("alpha", Optional.empty(), Optional.empty()))
+                .hasMessageContaining("alarmWebhooks")
+                .hasMessageContaining("expected URLs such as")
+                .hasMessageNotContaining("secret");
     }
 }

@@ -1,0 +1,196 @@
+package dev.stator.conformance.clients;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.stator.core.alarms.AlarmKind;
+import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.DataLocation;
+import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.Endpoint;
+import dev.stator.server.launch.RunningServer;
+import dev.stator.server.process.ClusterLauncher;
+import dev.stator.tools.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.KeyType;
+import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
+
+/** The rules for Prometheus, the dashboard for Grafana, and the pages that alarms name. */
+class MonitoringFilesTest {
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path FILES = ROOT.resolve("packaging/monitoring");
+    private static final String PROMTOOL = System.getenv().getOrDefault("PROMTOOL", "promtool");
+
+    private static final Pattern SELECTOR =
+            Pattern.compile("\\b((?:stator|jvm|process)_\\w+)(\\{[^}]*})?");
+    private static final Pattern MATCHER = Pattern.compile("(\\w+)=~?\"([^\"]*)\"");
+    private static final Pattern NAMED_LABELS = Pattern.compile("(?:by \\(|\\{\\{)([\\w, ]+)");
+    private static final Set<String> LABELS_OF_PROMETHEUS = Set.of("job", "instance");
+
+    /** A sound embedded cluster has no series of these, so the page of metrics stands for them. */
+    private static final Pattern UNSEEN =
+            Pattern.compile(
+                    "stator_(alarm|rpc_.*|wall_clock_.*|partition_timestamps_.*|index_.*|expired_.*|table_throttle.*)");
+
+    private static List<String> found(String pattern, String text) {
+        return Pattern.compile(pattern).matcher(text).results().map(each -> each.group(1)).toList();
+    }
+
+    private static String rules() throws IOException {
+        return Files.readString(FILES.resolve("rules.yaml"));
+    }
+
+    private static List<Json> dashboardTargets() throws IOException {
+        return Json.parse(Files.readString(FILES.resolve("grafana.json")))
+                .member("panels")
+                .list()
+                .stream()
+                .flatMap(panel -> panel.member("targets").list().stream())
+                .toList();
+    }
+
+    @Test
+    void promtoolPassesTheRulesAndParsesTheDashboard(@TempDir Path directory) throws Exception {
+        Installed.require(
+                Installed.works(directory, PROMTOOL, "--version"), "promtool is not installed");
+        Installed.Result test =
+                Installed.run(FILES, List.of(PROMTOOL, "test", "rules", "rules-test.yaml"));
+        assertThat(test.exitCode()).as(test.output()).isZero();
+        assertThat(found("alertname=\"(\\w+)", Files.readString(FILES.resolve("rules-test.yaml"))))
+                .isEqualTo(found("- alert: (\\w+)", rules()));
+
+        StringBuilder queries = new StringBuilder("groups:\n- name: dashboard\n  rules:\n");
+        for (Json target : dashboardTargets()) {
+            String query = target.member("expr").text().replaceAll("\\$__\\w+", "5m");
+            queries.append(
+                    "  - {record: query%d, expr: '%s'}\n".formatted(queries.length(), query));
+        }
+        Files.writeString(directory.resolve("queries.yaml"), queries);
+        Installed.Result check =
+                Installed.run(directory, List.of(PROMTOOL, "check", "rules", "queries.yaml"));
+        assertThat(check.exitCode()).as(check.output()).isZero();
+    }
+
+    @Test
+    void rulesAndDashboardSelectSeriesThatAServerHas(@TempDir Path directory) throws Exception {
+        List<String> queries = new ArrayList<>(found("expr: (.*)", rules()));
+        for (Json target : dashboardTargets()) {
+            queries.add(target.member("expr").text() + " " + target.member("legendFormat").text());
+        }
+        assertThat(queries).hasSizeGreaterThan(40);
+        Endpoint any = new Endpoint("127.0.0.1", 0);
+        EmbeddedConfig config =
+                new EmbeddedConfig(
+                        any,
+                        new DataLocation.Directory(directory),
+                        ClientAccess.OPEN,
+                        Optional.of(any));
+        String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"))
+ + Files.readString(ROOT.resolve("docs/operate/table-metrics.md"));
+        try (RunningServer server = new ClusterLauncher().start(config)) {
+            useATable(URI.create("http://127.0.0.1:" + server.httpAddress().getPort()));
+            int port = server.metricsAddress().orElseThrow().getPort();
+            URI metrics = URI.create("http://127.0.0.1:%d/metrics".formatted(port));
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> {
+                        try (InputStream in = metrics.toURL().openStream()) {
+                            String scrape = new String(in.readAllBytes(), UTF_8);
+                            queries.forEach(query -> check(query, scrape, page));
+                        }
+                    });
+        }
+    }
+
+    private static void useATable(URI endpoint) {
+        try (DynamoDbClient client = Stator.client(endpoint)) {
+            client.createTable(table ->
+                    table.tableName("songs")
+                            .attributeDefinitions(key ->
+                                    key.attributeName("a").attributeType(ScalarAttributeType.S))
+                            .keySchema(key -> key.attributeName("a").keyType(KeyType.HASH))
+                            .provisionedThroughput(
+                                    units -> units.readCapacityUnits(5L).writeCapacityUnits(5L)));
+            Map<String, AttributeValue> item = Map.of("a", AttributeValue.fromS("x"));
+            client.putItem(put -> put.tableName("songs").item(item));
+            client.getItem(get -> get.tableName("songs").key(item));
+        }
+    }
+
+    /**
+     * Checks the names of the metrics, the values that are selected, and the labels that are used.
+     */
+    private static void check(String query, String scrape, String page) {
+        StringBuilder series = new StringBuilder();
+        for (MatchResult selector : SELECTOR.matcher(query).results().toList()) {
+            String name = selector.group(1);
+            boolean isUnseen = UNSEEN.matcher(name).matches();
+            List<String> own =
+                    isUnseen
+                            ? found("`(" + name + "(\\{[^`]*)?)`", page)
+                            : found("(?m)^(" + name + "[{ ].*)", scrape);
+            assertThat(own).as("series of %s", name).isNotEmpty();
+            series.append(own).append(name.startsWith("stator_table_") ? "{account,table}" : "");
+            for (MatchResult matcher : MATCHER.matcher(selector.group()).results().toList()) {
+                String label = matcher.group(1);
+                if (!LABELS_OF_PROMETHEUS.contains(label)) {
+                    for (String value : matcher.group(2).split("\\|", -1)) {
+                        assertThat(own.toString())
+                                .as(query)
+                                .contains(isUnseen ? label : "%s=\"%s\"".formatted(label, value));
+                    }
+                }
+            }
+        }
+        NAMED_LABELS
+                .matcher(query)
+                .results()
+                .flatMap(labels -> Pattern.compile(", ").splitAsStream(labels.group(1)))
+                .filter(label -> !LABELS_OF_PROMETHEUS.contains(label))
+                .forEach(label ->
+                        assertThat(series).as(query).containsPattern("[{,]" + label + "[=,}]"));
+    }
+
+    @Test
+    void everyAlarmAndRuleHasItsPlaceInTheManual() throws IOException {
+        String alarms = Files.readString(ROOT.resolve("docs/operate/alarms.md"));
+        List<String> kinds = new ArrayList<>();
+        for (AlarmKind kind : AlarmKind.values()) {
+            kinds.add(kind.title() + "\n\n" + kind.severity().word());
+        }
+        assertThat(found("## (\\w+\n\n(Critical|Warning))", alarms))
+                .map(section -> section.toLowerCase(Locale.ROOT))
+                .containsExactlyInAnyOrderElementsOf(
+                        kinds.stream().map(kind -> kind.toLowerCase(Locale.ROOT)).toList());
+        assertThat(
+                        found(
+                                "(?m)^\\| `(Stator\\w+)`",
+                                Files.readString(ROOT.resolve("docs/operate/monitoring.md"))))
+                .isEqualTo(found("- alert: (\\w+)", rules()));
+        for (String link : found("page: (docs/\\S+)", rules())) {
+            String[] parts = link.split("#", 2);
+            List<String> anchors =
+                    found("(?m)^#+ (.*)", Files.readString(ROOT.resolve(parts[0]))).stream()
+                            .map(heading -> heading.toLowerCase(Locale.ROOT).replace(' ', '-'))
+                            .toList();
+            assertThat(parts.length == 1 || anchors.contains(parts[1])).as(link).isTrue();
+        }
+    }
+}
