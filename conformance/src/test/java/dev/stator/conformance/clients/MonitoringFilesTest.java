@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.alarms.AlarmKind;
+import dev.stator.server.config.ArchiveLocation;
+import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
@@ -29,7 +31,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
@@ -100,16 +104,22 @@ class MonitoringFilesTest {
         EmbeddedConfig config =
                 new EmbeddedConfig(
                         any,
-                        new DataLocation.Directory(directory),
+                        new DataLocation.Directory(directory.resolve("data")),
                         ClientAccess.OPEN,
                         Optional.of(any));
-        String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"))
- + Files.readString(ROOT.resolve("docs/operate/table-metrics.md"));
-        try (RunningServer server = new ClusterLauncher().start(config)) {
+        ArchiveSettings archive =
+                new ArchiveSettings(
+                        Optional.of(new ArchiveLocation.Directory(directory.resolve("store"))),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty());
+        String page = Files.readString(ROOT.resolve("docs/operate/metrics.md"));
+        try (RunningServer server = new ClusterLauncher().start(config.withArchive(archive))) {
             useATable(URI.create("http://127.0.0.1:" + server.httpAddress().getPort()));
             int port = server.metricsAddress().orElseThrow().getPort();
             URI metrics = URI.create("http://127.0.0.1:%d/metrics".formatted(port));
-            await().atMost(Duration.ofSeconds(60))
+            await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> {
                         try (InputStream in = metrics.toURL().openStream()) {
                             String scrape = new String(in.readAllBytes(), UTF_8);
@@ -123,9 +133,16 @@ class MonitoringFilesTest {
         try (DynamoDbClient client = Stator.client(endpoint)) {
             client.createTable(table ->
                     table.tableName("songs")
-                            .attributeDefinitions(key ->
-                                    key.attributeName("a").attributeType(ScalarAttributeType.S))
-                            .keySchema(key -> key.attributeName("a").keyType(KeyType.HASH))
+                            .attributeDefinitions(
+                                    AttributeDefinition.builder()
+                                            .attributeName("a")
+                                            .attributeType(ScalarAttributeType.S)
+                                            .build())
+                            .keySchema(
+                                    KeySchemaElement.builder()
+                                            .attributeName("a")
+                                            .keyType(KeyType.HASH)
+                                            .build())
                             .provisionedThroughput(
                                     units -> units.readCapacityUnits(5L).writeCapacityUnits(5L)));
             Map<String, AttributeValue> item = Map.of("a", AttributeValue.fromS("x"));

@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.stator.core.alarms.Alarm;
 import dev.stator.core.alarms.AlarmKind;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** In the texts, ' stands for ". */
 class AlarmWebhookTest {
-    private final HttpServer receiver = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpServer receiver =
+            HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     private final List<String> posts = new CopyOnWriteArrayList<>();
     private final AlarmWebhook webhook;
     private volatile int status = 200;

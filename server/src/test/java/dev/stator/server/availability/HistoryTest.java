@@ -282,6 +282,8 @@ class HistoryTest {
     @Test
     void aRecordIsWrittenAsItEverWas() throws IOException {
         serve(1, RequestOutcome.FAILED);
-        assertThat(HexFormat.of().formatHex(content("table-seconds-1800000000"))).isEqualTo("a541563125796c7800000010000000006b49d20001010131056d75736963001401000100");
+        assertThat(HexFormat.of().formatHex(content("table-seconds-1800000000")))
+                .isEqualTo(
+                        "a541563125796c7800000010000000006b49d20001010131056d75736963001401000100");
     }
 }
