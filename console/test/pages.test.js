@@ -164,6 +164,16 @@ test('an import names its bad rows, and Query, Scan and PartiQL page through the
   await see(page, 'Page 2 · 10 items');
 });
 
+test('a backup is created, and restored into a new table', async () => {
+  await visit(page, 'tables/copies/backups');
+  await press(page, 'Create backup');
+  await press(page, 'Create');
+  await press(page, 'Restore…');
+  await press(page, 'Restore');
+  await page.getByRole('cell', { name: MARKUP }).waitFor();
+  assert.deepEqual(await stored('copies-restored', 'awkward'), AWKWARD);
+});
+
 test('a table is created, and deleted once its name is typed', async () => {
   await visit(page, 'tables');
   await press(page, 'Create table');

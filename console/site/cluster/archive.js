@@ -4,13 +4,13 @@ import { listing } from '../ui/grid.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
-import { REFRESH_MILLIS } from './calls.js';
+import { ownerName, REFRESH_MILLIS } from './calls.js';
 
 /** @import {Column} from '../ui/grid.js' */
 
 /** @type {Column<Archive['Tables'][number]>[]} */
 const TABLE_COLUMNS = [
-  { title: 'Table', cell: (each) => html`<span class="value">${each.Table}</span>` },
+  { title: 'Table', cell: (each) => html`<span class="value">${ownerName(each)}</span>` },
   { title: 'Account', cell: (each) => each.Account },
   { title: 'Days kept', kind: 'number', cell: (each) => count(each.Days) },
   { title: 'Restorable from', cell: (each) => time(each.Earliest) },

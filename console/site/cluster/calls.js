@@ -34,5 +34,5 @@ export const listNodes = () =>
     return callAsOperator('ListNodes', { WithoutControlPlane: true });
   });
 
-/** @param {{Account?: string, Table: string, Index?: string}} owner */
-export const ownerName = ({ Table, Index }) => (Index ? `${Table} / ${Index}` : Table);
+/** @param {{Table: string, Index?: string}} owner the table of the cluster's own metadata has no name */
+export const ownerName = ({ Table, Index }) => (Index ? `${Table} / ${Index}` : Table || '(metadata)');

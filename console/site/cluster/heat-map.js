@@ -8,7 +8,8 @@ import { ownerName } from './calls.js';
 /** @import uPlot from 'uplot' */
 /** @typedef {'Reads' | 'Writes' | 'Both'} Access */
 
-const STEPS = 90;
+/** A young history gets this much of the time axis. */
+const STEPS_MIN = 18;
 const ROW_PIXELS = 15;
 const LABEL_LENGTH_MAX = 22;
 
@@ -57,7 +58,7 @@ export function HeatPlot({ map, access }) {
   /** @type {uPlot.AlignedData} */
   const data = useMemo(
     () => [
-      [end - STEPS * map.StepSeconds, end],
+      [end - Math.max(STEPS_MIN, cells[0].length) * map.StepSeconds, end],
       [0, 0],
     ],
     [map, access],

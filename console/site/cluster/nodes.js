@@ -4,7 +4,7 @@ import { listing } from '../ui/grid.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, bar, card, facts, heading, notice, shown, status } from '../ui/parts.js';
-import { listNodes, REFRESH_MILLIS, usePages } from './calls.js';
+import { listNodes, ownerName, REFRESH_MILLIS, usePages } from './calls.js';
 
 /** @param {ClusterNode} node */
 export const lackingReplicas = (node) =>
@@ -32,7 +32,7 @@ function nodeCard(node) {
 /** @type {import('../ui/grid.js').Column<Group>[]} */
 const GROUP_COLUMNS = [
   { title: 'Group', cell: (group) => group.Group },
-  { title: 'Table', cell: (group) => group.Table },
+  { title: 'Table', cell: ownerName },
   { title: 'Leader', cell: (group) => group.Leader || badge('None', 'bad') },
   {
     title: 'Members',

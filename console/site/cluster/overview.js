@@ -24,8 +24,8 @@ function health(nodes, alarms) {
   }
   const isCritical = alarms.some((alarm) => alarm.Severity === 'CRITICAL');
   return alarms.length > 0
-    ? figure('Health', counted(alarms.length, 'alarm'), 'All replicas are whole', isCritical ? 'bad' : 'warn')
-    : figure('Health', 'Healthy', 'Replicas whole, no alarm', 'good');
+    ? figure('Health', counted(alarms.length, 'alarm'), 'All replicas whole', isCritical ? 'bad' : 'warn')
+    : figure('Health', 'Healthy', 'All replicas whole', 'good');
 }
 
 /** @param {ClusterNode[]} nodes */

@@ -2,7 +2,7 @@ import { count, duration, time, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
-import { usePages } from './calls.js';
+import { ownerName, usePages } from './calls.js';
 
 /** @import {Column} from '../ui/grid.js' */
 
@@ -21,7 +21,7 @@ function state(group) {
 
 /** @type {Column<ScrubbedGroup>[]} */
 const COLUMNS = [
-  { title: 'Table', cell: (group) => html`<span class="value">${group.Table}</span>` },
+  { title: 'Table', cell: (group) => html`<span class="value">${ownerName(group)}</span>` },
   { title: 'Group', kind: 'number', cell: (group) => group.Group },
   { title: 'State', cell: state },
   { title: 'Verified', cell: (group) => time(group.Verified), rank: (group) => group.AgeSeconds ?? 0 },
