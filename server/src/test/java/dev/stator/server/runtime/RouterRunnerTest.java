@@ -75,8 +75,7 @@ class RouterRunnerTest {
     void whatATurnOfTheEventLoopSendsIsSentAtItsEnd() throws Exception {
         List<Envelope> sent = new ArrayList<>();
         RouterRunner router =
-                new RouterRunner(
-                        PLACE, sent::add, loop, RouterClocks.of(System::nanoTime), _ -> {});
+                new RouterRunner(PLACE, sent::add, loop, RouterClocks.of(() -> 0), _ -> {});
         int sentWithinTheTurn =
                 loop.submit(
                                 () -> {
