@@ -128,6 +128,7 @@ class DisasterTest {
                 System.getProperty(
                         "surefire.test.class.path", System.getProperty("java.class.path")));
         command.addAll(List.of("dev.stator.server.cli.Main", "verify", "--archive=" + place));
+        command.add("--state=" + directory.resolve("verify.state"));
         command.addAll(List.of(flags));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), UTF_8);

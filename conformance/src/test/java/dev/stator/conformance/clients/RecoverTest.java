@@ -10,6 +10,7 @@ import dev.stator.server.recover.Progress;
 import dev.stator.server.recover.Recovery;
 import dev.stator.server.recover.Report;
 import dev.stator.server.recover.TargetCluster;
+import dev.stator.server.recover.VerifyState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -145,15 +147,42 @@ class RecoverTest {
                 .hasMessageContaining("would be written in the data directory");
     }
 
+    private boolean verify(Path directory, Consumer<String> out) throws Exception {
+        VerifyState.Choice state =
+                new VerifyState.Choice(Optional.empty(), root.resolve("state"), false);
+        return DirectoryVerification.run(List.of(directory), state, new Report(out), SILENT);
+    }
+
+    @Test
+    void anInterruptedVerifyGoesOnToTheSameReport() throws Exception {
+        Path old = unpacked("format-8");
+        List<String> before = filesOf(old);
+        assertThatThrownBy(() ->
+                        verify(
+                                old,
+                                line -> {
+                                    if (line.contains("/released: ")) {
+                                        throw new IllegalStateException("interrupted");
+                                    }
+                                }))
+                .hasMessage("interrupted");
+        assertThat(root.resolve("state")).isNotEmptyDirectory();
+
+        assertThat(verify(old, lines::add)).isTrue();
+
+        assertThat(lines.getLast())
+                .startsWith("sound; restorable are 1 table with 40 items: every");
+        assertThat(root.resolve("state")).isEmptyDirectory();
+        assertThat(filesOf(old)).isEqualTo(before);
+    }
+
     @Test
     void verifyNamesALostStoreAndWhatIsStillRestorable() throws Exception {
         Path old = unpacked("format-8");
-        assertThat(DirectoryVerification.run(List.of(old), new Report(lines::add), SILENT))
-                .isTrue();
+        assertThat(verify(old, lines::add)).isTrue();
 
         Files.writeString(old.resolve("zone-b/store/CURRENT"), "nothing");
-        assertThat(DirectoryVerification.run(List.of(old), new Report(lines::add), SILENT))
-                .isFalse();
+        assertThat(verify(old, lines::add)).isFalse();
         assertThat(lines).anyMatch(line -> line.startsWith("  damaged: store: "));
         assertThat(lines.getLast())
                 .isEqualTo(

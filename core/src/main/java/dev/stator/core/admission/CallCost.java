@@ -68,6 +68,7 @@ public final class CallCost {
                                     * (page.evaluatedBytes() + page.fetched().bytes());
             case PartitionResponse.ChangesRead page ->
                     STREAM_PAGE_NANOS + READ_NANOS * page.changes().size();
+            case PartitionResponse.OverCap over -> of(over.answer());
             default -> 0;
         };
     }

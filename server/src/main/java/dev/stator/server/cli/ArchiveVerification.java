@@ -12,7 +12,9 @@ import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.State;
 import dev.stator.core.wire.Contents;
+import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.archive.OldPlaces;
 import dev.stator.server.config.ArchiveKeyFile;
@@ -20,6 +22,7 @@ import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.launch.StartFailures;
+import dev.stator.server.recover.VerifyState;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.WrongKeyException;
 import dev.stator.storage.archive.old.Inventory;
@@ -104,14 +107,15 @@ final class ArchiveVerification {
         return options().stream().anyMatch(option -> option.getValue() != null);
     }
 
-    ExitCode run() {
+    ExitCode run(VerifyState.Choice choice) {
         String name = place.getValue();
         if (name == null) {
             throw new ConfigException("the other flags of an archive need --archive");
         }
         Optional<URI> address = Optional.ofNullable(endpoint.getValue());
+        ArchiveLocation location = ArchiveLocation.parse(name, Path::of);
         new ArchiveSettings(
-                        Optional.of(ArchiveLocation.parse(name, Path::of)),
+                        Optional.of(location),
                         address,
                         Optional.empty(),
                         Optional.empty(),
@@ -126,10 +130,32 @@ final class ArchiveVerification {
             Place opened = places.open(name);
             OldEpoch old =
                     opened.find(Optional.ofNullable(cluster.getValue()), Optional.empty(), "");
-            try (OldArchive archive = new OldArchive(opened, old, MEMORY_BYTES)) {
-                String wanted = backup.getValue();
+            String wanted = backup.getValue();
+            List<Path> checked =
+                    location instanceof ArchiveLocation.Directory(Path path)
+                            ? List.of(path.toRealPath())
+                            : List.of();
+            String subject =
+                    "%s %s %s %s"
+                            .formatted(
+                                    checked.isEmpty() ? name : checked,
+                                    address,
+                                    old.cluster(),
+                                    wanted);
+            try (OldArchive archive = new OldArchive(opened, old, MEMORY_BYTES);
+                    VerifyState state =
+                            VerifyState.open(
+                                    choice,
+                                    subject,
+                                    "epoch " + old.epoch(),
+                                    checked,
+                                    console::note)) {
+                archive.resumeCheck(state::isSound, state::noteSound);
                 boolean isSound =
-                        wanted == null ? verify(archive) : verifyBackups(wanted, archive, places);
+                        wanted == null
+                                ? verify(archive)
+                                : verifyBackups(wanted, archive, places, state);
+                state.finish();
                 return isSound ? ExitCode.OK : ExitCode.FAILED;
             }
         } catch (WrongKeyException e) {
@@ -254,7 +280,8 @@ final class ArchiveVerification {
     }
 
     /** Reads the backups of a name or an ARN as their restores would. */
-    private boolean verifyBackups(String wanted, OldArchive archive, Place.Opener places)
+    private boolean verifyBackups(
+            String wanted, OldArchive archive, Place.Opener places, VerifyState saved)
             throws IOException {
         List<OldBackup> chosen =
                 read(archive, view -> new Inventory(view, MEMORY_BYTES).backups()).stream()
@@ -273,7 +300,10 @@ final class ArchiveVerification {
             String state = entry.state() == State.LEFT_OUT ? "left out" : "whole";
             String detail = entry.detail();
             try {
-                detail = entry.state() == State.LEFT_OUT ? detail : readItems(old, archive, places);
+                detail =
+                        entry.state() == State.LEFT_OUT
+                                ? detail
+                                : readItems(old, archive, places, saved);
             } catch (NotRestorableException e) {
                 state = "lost";
                 detail = e.getMessage();
@@ -293,24 +323,40 @@ final class ArchiveVerification {
                                 .formatted(key.accountId(), key.tableName(), key.id()));
     }
 
-    private String readItems(OldBackup old, OldArchive archive, Place.Opener places)
+    private String readItems(
+            OldBackup old, OldArchive archive, Place.Opener places, VerifyState state)
             throws IOException {
         TableMoment moment = old.backup().moment().orElseThrow();
         OldEpoch where = placeOf(old);
         if (where.equals(archive.view().orElseThrow().old())) {
-            return read(archive, view -> count(view, moment));
+            return read(archive, view -> count(view, moment, state));
         }
         try (OldArchive other = new OldArchive(places.open(where.place()), where, MEMORY_BYTES)) {
-            return read(other, view -> count(view, moment));
+            return read(other, view -> count(view, moment, state));
         }
     }
 
-    private String count(OldArchive.View view, TableMoment moment) throws IOException {
+    private String count(OldArchive.View view, TableMoment moment, VerifyState state)
+            throws IOException {
+        String name = "%s %s %d".formatted(view.old(), moment.table(), moment.atMicros());
+        Optional<VerifyState.Cursor> saved = state.cursorOf(name);
+        KeyRange rest =
+                saved.map(it -> new KeyRange(new PlacementKey(Bytes.copyOf(it.key())), null))
+                        .orElse(KeyRange.ALL);
+        Contents read =
+                saved.map(it -> new Contents(it.count(), it.measure())).orElse(Contents.NONE);
         ArchivedItems items =
                 new ArchiveReader(view.epoch(), MEMORY_BYTES)
-                        .at(moment.table(), KeyRange.ALL, moment.atMicros());
-        Contents read = Contents.NONE;
+                        .at(moment.table(), rest, moment.atMicros());
         for (ArchivedItem item = items.next(); item != null; item = items.next()) {
+            if (state.isDue()) {
+                state.note(
+                        name,
+                        new VerifyState.Cursor(
+                                item.key().bytes().unsafeArray(),
+                                read.itemCount(),
+                                read.sizeBytes()));
+            }
             read = read.plusOne(StoredItem.parse(item.item().unsafeArray()).sizeBytes());
             long count = read.itemCount();
             showProgress(() -> "reading the backup: " + count + " items");

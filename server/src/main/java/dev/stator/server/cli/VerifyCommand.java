@@ -6,11 +6,14 @@ import dev.stator.server.launch.StartFailures;
 import dev.stator.server.recover.DirectoryVerification;
 import dev.stator.server.recover.Progress;
 import dev.stator.server.recover.Report;
+import dev.stator.server.recover.VerifyState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** {@code stator verify}: checks stored data without a cluster, and changes nothing. */
@@ -29,6 +32,21 @@ final class VerifyCommand implements Callable<Integer> {
                                     + " directories of one cluster are judged together.")
                     .build();
 
+    private final OptionSpec state =
+            OptionSpec.builder("--state")
+                    .type(Path.class)
+                    .paramLabel("FILE")
+                    .description(
+                            "Save the progress in this file (default: in ~/.local/state/stator).")
+                    .build();
+    private final OptionSpec restart =
+            OptionSpec.builder("--restart")
+                    .type(boolean.class)
+                    .initialValue(false)
+                    .description(
+                            "Read everything again, also what an interrupted run has found sound.")
+                    .build();
+
     VerifyCommand(Console console) {
         this.console = console;
         this.archive = new ArchiveVerification(console);
@@ -40,6 +58,7 @@ final class VerifyCommand implements Callable<Integer> {
                         .name("verify")
                         .addPositional(places);
         archive.addTo(spec);
+        spec.addOption(state).addOption(restart);
         spec.usageMessage()
                 .header("Checks stored data, and says what is wrong and what is restorable.", "")
                 .footer(
@@ -54,6 +73,16 @@ final class VerifyCommand implements Callable<Integer> {
         return spec;
     }
 
+    private VerifyState.Choice stateChoice() {
+        String named = System.getenv().getOrDefault("XDG_STATE_HOME", "");
+        String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        Path folder = named.isEmpty() ? Path.of(home, ".local", "state") : Path.of(named);
+        return new VerifyState.Choice(
+                Optional.ofNullable(state.getValue()),
+                folder.resolve("stator"),
+                restart.<Boolean>getValue());
+    }
+
     @Override
     public Integer call() throws StartException {
         List<String> given = places.getValue();
@@ -62,12 +91,13 @@ final class VerifyCommand implements Callable<Integer> {
                     "name either data directories or an archive, with --archive; see 'stator verify --help'");
         }
         if (given == null) {
-            return archive.run().number();
+            return archive.run(stateChoice()).number();
         }
         try {
             boolean isSound =
                     DirectoryVerification.run(
                             given.stream().map(Path::of).toList(),
+                            stateChoice(),
                             new Report(console.out()::println),
                             new Progress(console::note));
             return (isSound ? ExitCode.OK : ExitCode.FAILED).number();

@@ -22,6 +22,7 @@ final class Coverage {
     private final Keys filled = new Keys();
     private final SortedMap<Path, String> failures = new TreeMap<>();
     private long undecodable;
+    private long failedReads;
 
     /** Ranges of keys, which are added in their order. */
     static final class Keys {
@@ -29,9 +30,11 @@ final class Coverage {
         private byte[] end = {};
         private long ranges;
         private double share;
+        private long additions;
 
         void add(Piece piece, StoreRange keys) {
             ranges += Arrays.equals(end, keys.from()) ? 0 : 1;
+            additions++;
             end = keys.to();
             share += shareBelow(end, piece.tableId()) - shareBelow(keys.from(), piece.tableId());
             piece.owner().ifPresent(group -> groups.add(group.origin().group().value()));
@@ -71,12 +74,18 @@ final class Coverage {
     }
 
     void failed(Path store, IOException failure) {
+        failedReads++;
         failures.putIfAbsent(store, String.valueOf(failure.getMessage()));
     }
 
     /** Counts an item that passes its checksum and cannot be decoded. */
     void undecodable() {
         undecodable++;
+    }
+
+    /** Returns a number that rises with everything that is counted here. */
+    long flaws() {
+        return missing.additions + stale.additions + filled.additions + undecodable + failedReads;
     }
 
     List<Finding> findings() {

@@ -10,24 +10,37 @@ public final class DirectoryVerification {
     private DirectoryVerification() {}
 
     /** Returns whether no file is damaged. A sound node may well lack partitions of its cluster. */
-    public static boolean run(List<Path> directories, Report report, Progress progress)
+    public static boolean run(
+            List<Path> directories, VerifyState.Choice choice, Report report, Progress progress)
             throws StartException, IOException {
-        try (StoppedNodes nodes = StoppedNodes.open(directories, progress)) {
+        try (StoppedNodes nodes = StoppedNodes.open(directories, progress);
+                VerifyState state =
+                        VerifyState.open(
+                                choice,
+                                nameOf(nodes),
+                                nodes.fingerprint(),
+                                directories,
+                                progress::note)) {
             for (StoppedNode node : nodes.all()) {
                 progress.begin("reading the store of " + node.path());
-                long[] rows = {0};
-                node.checkStore(more -> {
-                    rows[0] += more;
-                    progress.now(Double.NaN, rows[0]);
-                });
+                node.checkStore(state, progress);
             }
             FoundTables tables = new FoundTables(nodes, progress);
             report.add(nodes, tables);
             for (FoundTable table : tables.all()) {
-                report.add(tables.read(table, (_, _) -> {}, progress));
+                report.add(tables.check(table, state, progress));
             }
+            state.finish();
         }
         report.finish(report.hasDamage() ? "damaged; restorable are" : "sound; restorable are");
         return !report.hasDamage();
+    }
+
+    private static String nameOf(StoppedNodes nodes) throws IOException {
+        StringBuilder name = new StringBuilder();
+        for (StoppedNode node : nodes.all()) {
+            name.append(node.path().toRealPath()).append('\n');
+        }
+        return name.toString();
     }
 }

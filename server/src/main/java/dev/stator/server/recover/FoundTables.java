@@ -80,9 +80,21 @@ final class FoundTables {
     /** Reads a table, and returns its part of the report. */
     Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
             throws IOException {
+        return read(table, receiver, VerifyState.none(), progress);
+    }
+
+    /** Like {@link #read}, but it goes on from the checkpoints, and keeps no item. */
+    Report.Section check(FoundTable table, VerifyState state, Progress progress)
+            throws IOException {
+        return read(table, (_, _) -> {}, state, progress);
+    }
+
+    private Report.Section read(
+            FoundTable table, TableItems.Receiver receiver, VerifyState state, Progress progress)
+            throws IOException {
         progress.begin("reading " + table);
         TableItems items = new TableItems(table.pieces(), transactions.committed());
-        items.read(receiver, progress);
+        items.read(receiver, state, progress);
         List<Finding> all = items.findings();
         all.addAll(transactions.findingsOf(table.id()));
         if (table.record().isEmpty()) {

@@ -53,6 +53,11 @@ final class PieceReader {
         open.push(new Range(0, piece.storeKeys().to()));
     }
 
+    /** Leaves out the keys below this one. It is called before anything is read. */
+    void skipTo(byte[] key) {
+        cursor = key;
+    }
+
     /** Returns one item, and ends the reading in order. Ascending keys are the fastest. */
     Optional<StoreValue> get(byte[] key) throws IOException {
         cursor = key;

@@ -62,7 +62,7 @@ public final class Recovery {
             String fingerprint = nodes.fingerprint();
             Path path =
                     plan.output().orElse(plan.scratch().resolve("stator-recover-" + fingerprint));
-            StoppedNodes.checkOutside(path, plan.directories());
+            StoppedNodes.checkOutside(path, plan.directories(), "an --output");
             FoundTables found = new FoundTables(nodes, progress);
             List<FoundTable> chosen = choose(found.all());
             Set<String> accounts = new TreeSet<>();

@@ -37,7 +37,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -194,19 +193,27 @@ final class StoppedNode implements AutoCloseable {
     }
 
     /** Reads every row of the present store, those of indexes too, and notes what is damaged. */
-    void checkStore(LongConsumer rowsRead) {
+    void checkStore(VerifyState state, Progress progress) throws IOException {
         Path present = ReadOnlyStore.present(path.resolve(NodeFiles.STORE_DIRECTORY));
         if (stores.isEmpty() || !stores.getFirst().path().equals(present)) {
             return;
         }
         byte[] end = ReadOnlyStore.ALL_KEYS.to();
+        String name = "store " + path.toRealPath();
+        Optional<VerifyState.Cursor> saved = state.cursorOf(name);
+        byte[] key = saved.map(VerifyState.Cursor::key).orElse(ReadOnlyStore.ALL_KEYS.from());
+        long rows = saved.map(VerifyState.Cursor::count).orElse(0L);
         long lost = 0;
         try {
-            for (byte[] key = ReadOnlyStore.ALL_KEYS.from(); !Arrays.equals(key, end); ) {
+            while (!Arrays.equals(key, end)) {
                 SoundRows step = stores.getFirst().rows().read(new StoreRange(key, end));
-                rowsRead.accept(step.rows().size());
+                rows += step.rows().size();
                 lost += step.lostTo().isPresent() ? 1 : 0;
                 key = step.next();
+                if (lost == 0 && (state.isDue() || Arrays.equals(key, end))) {
+                    state.note(name, new VerifyState.Cursor(key, rows, 0));
+                }
+                progress.now(Double.NaN, rows);
             }
         } catch (IOException e) {
             damaged("store: " + e.getMessage());

@@ -132,7 +132,7 @@ public final class StoppedNodes implements AutoCloseable {
     }
 
     /** Refuses a folder within the given directories, since nothing may change there. */
-    static void checkOutside(Path folder, List<Path> given) throws IOException {
+    static void checkOutside(Path folder, List<Path> given, String flag) throws IOException {
         Path existing = folder.toAbsolutePath();
         while (!Files.exists(existing)) {
             existing = Objects.requireNonNull(existing.getParent());
@@ -140,8 +140,8 @@ public final class StoppedNodes implements AutoCloseable {
         for (Path directory : given) {
             if (existing.toRealPath().startsWith(directory.toRealPath())) {
                 throw new ConfigException(
-                        "%s would be written in the data directory %s; give an --output elsewhere"
-                                .formatted(folder, directory));
+                        "%s would be written in the data directory %s; give %s elsewhere"
+                                .formatted(folder, directory, flag));
             }
         }
     }

@@ -7,6 +7,8 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.storage.store.ReadOnlyStore;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -37,16 +39,40 @@ final class TableItems {
     }
 
     void read(Receiver receiver, Progress progress) throws IOException {
+        read(receiver, VerifyState.none(), progress);
+    }
+
+    /** The items below the checkpoints are counted, and neither read nor passed on. */
+    void read(Receiver receiver, VerifyState state, Progress progress) throws IOException {
         for (Piece piece : pieces) {
-            PieceReader reader = new PieceReader(piece, coverage);
-            for (var next = reader.next(); next.isPresent(); next = reader.next()) {
-                Page page = next.get();
-                committed.changesOf(page.keys()).forEach(page::apply);
-                for (Map.Entry<byte[], StoreValue> row : page.rows().entrySet()) {
-                    take(row.getKey(), row.getValue(), receiver);
-                }
-                progress.now(Coverage.shareBelow(page.keys().to(), piece.tableId()), count);
+            read(piece, receiver, state, progress);
+        }
+    }
+
+    private void read(Piece piece, Receiver receiver, VerifyState state, Progress progress)
+            throws IOException {
+        String name = "items " + HexFormat.of().formatHex(piece.storeKeys().from());
+        long countBefore = count;
+        long flawsBefore = coverage.flaws();
+        PieceReader reader = new PieceReader(piece, coverage);
+        state.cursorOf(name)
+                .ifPresent(saved -> {
+                    reader.skipTo(saved.key());
+                    count += saved.count();
+                    newestMicros = Math.max(newestMicros, saved.measure());
+                });
+        for (var next = reader.next(); next.isPresent(); next = reader.next()) {
+            Page page = next.get();
+            committed.changesOf(page.keys()).forEach(page::apply);
+            for (Map.Entry<byte[], StoreValue> row : page.rows().entrySet()) {
+                take(row.getKey(), row.getValue(), receiver);
             }
+            byte[] end = page.keys().to();
+            if (coverage.flaws() == flawsBefore
+                    && (state.isDue() || Arrays.equals(end, piece.storeKeys().to()))) {
+                state.note(name, new VerifyState.Cursor(end, count - countBefore, newestMicros));
+            }
+            progress.now(Coverage.shareBelow(end, piece.tableId()), count);
         }
     }
 

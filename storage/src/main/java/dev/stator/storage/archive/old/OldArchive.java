@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,8 @@ public final class OldArchive implements AutoCloseable {
 
     private final Set<String> checked = new HashSet<>();
     private final Deque<Unchecked> unchecked = new ArrayDeque<>();
+    private Predicate<String> wasSound = _ -> false;
+    private Consumer<String> onSound = _ -> {};
     private boolean checks;
     private long checkedBytes;
     private long uncheckedBytes;
@@ -98,6 +102,17 @@ public final class OldArchive implements AutoCloseable {
         stored = place.epoch(old.cluster(), old.epoch());
         overlay = new Overlay(place.store(), new Manifests(stored).prefix(), memoryBytes / 4);
         epoch = new Epoch(overlay, place.seal(), old.cluster(), old.epoch());
+    }
+
+    /**
+     * Lets the check go on from that of an earlier process.
+     *
+     * @param earlier whether the part of this name was found sound, and is not read again
+     * @param found takes the name of each part that is found sound
+     */
+    public void resumeCheck(Predicate<String> earlier, Consumer<String> found) {
+        wasSound = earlier;
+        onSound = found;
     }
 
     /** Forgets what was read, since the archive may have changed. */
@@ -200,15 +215,19 @@ public final class OldArchive implements AutoCloseable {
                         .formatted(
                                 checkedBytes >> MIB_SHIFT,
                                 (checkedBytes + uncheckedBytes) >> MIB_SHIFT);
+        String name = stored.nameOf(next.layer(), next.part().number());
         try {
-            PartFormat.check(stored, next.layer(), next.part());
+            if (!wasSound.test(name)) {
+                PartFormat.check(stored, next.layer(), next.part());
+                onSound.accept(name);
+            }
         } catch (IOException e) {
             if (!met(e)) {
                 throw e;
             }
         }
         unchecked.removeFirst();
-        checked.add(stored.nameOf(next.layer(), next.part().number()));
+        checked.add(name);
         checkedBytes += next.part().sizeBytes();
         uncheckedBytes -= next.part().sizeBytes();
     }

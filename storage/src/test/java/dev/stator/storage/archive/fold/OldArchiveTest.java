@@ -178,6 +178,25 @@ class OldArchiveTest {
     }
 
     @Test
+    void aCheckThatGoesOnReadsOnlyThePartsThatWereNotFoundSound() throws IOException {
+        fold(1, "first");
+        List<String> sound = new ArrayList<>();
+        try (OldArchive old = open()) {
+            old.resumeCheck(_ -> false, sound::add);
+            read(old);
+        }
+        assertThat(sound).isNotEmpty();
+
+        List<String> again = new ArrayList<>();
+        try (OldArchive old = open()) {
+            old.resumeCheck(sound.subList(1, sound.size())::contains, again::add);
+            assertThat(latestTexts(read(old), songs)).containsExactly("first");
+        }
+
+        assertThat(again).containsExactly(sound.getFirst());
+    }
+
+    @Test
     void aDamagedLayerTakesTheMomentsFromItsOldestVersionOn() throws IOException {
         fold(1, "one");
         long lost = fold(2, "two");
