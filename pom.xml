@@ -26,6 +26,7 @@
     <module>simulator</module>
     <module>tools</module>
     <module>testing</module>
+    <module>reporter</module>
     <module>benchmarks</module>
     <module>spec</module>
     <module>conformance</module>
@@ -197,7 +198,7 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version>
-          <!-- Only what other projects use is installed: the module testing, and this file as its parent. -->
+          <!-- Only what other projects use is installed: the modules testing and reporter, and this file as their parent. -->
           <configuration><skip>true</skip></configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>

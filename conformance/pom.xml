@@ -19,6 +19,7 @@
     <dependency><groupId>dev.stator</groupId><artifactId>stator-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-tools</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-reporter</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- To look at its structure, not to run it: its libraries stay away. -->
     <dependency>
       <groupId>dev.stator</groupId>

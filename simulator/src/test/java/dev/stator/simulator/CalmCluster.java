@@ -184,19 +184,21 @@ abstract class CalmCluster {
         failures.add(how);
     }
 
-    void write(SimulatedNode router, int item) {
+    static ApiRequest put(int item) {
         ItemKey key = new ItemKey(TABLE, "item" + item, "one");
-        ApiRequest put =
-                new PutItemRequest(
-                        TABLE,
-                        ItemForm.item(
-                                key, ItemImage.of(OptionalLong.of(1), OptionalLong.empty()), 1, 0),
-                        WriteCondition.NONE,
-                        ExpressionAttributes.NONE,
-                        new WriteReturns(
-                                ReturnValue.NONE,
-                                ReturnConsumedCapacity.NONE,
-                                ReturnItemCollectionMetrics.NONE));
+        return new PutItemRequest(
+                TABLE,
+                ItemForm.item(key, ItemImage.of(OptionalLong.of(1), OptionalLong.empty()), 1, 0),
+                WriteCondition.NONE,
+                ExpressionAttributes.NONE,
+                new WriteReturns(
+                        ReturnValue.NONE,
+                        ReturnConsumedCapacity.NONE,
+                        ReturnItemCollectionMetrics.NONE));
+    }
+
+    void write(SimulatedNode router, int item) {
+        String key = "item" + item;
         underWay++;
         long sentNanos = simulation.nowNanos();
         boolean sent =
@@ -219,7 +221,7 @@ abstract class CalmCluster {
                                 writeFailed(key + ": the router of " + router.name() + " ended");
                             }
                         },
-                        put);
+                        put(item));
         assertThat(sent).isTrue();
     }
 }

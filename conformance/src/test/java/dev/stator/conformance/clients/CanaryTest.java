@@ -2,11 +2,13 @@ package dev.stator.conformance.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.stator.interchange.canary.Call;
+import dev.stator.reporter.AvailabilityReporter;
 import dev.stator.tools.cli.ToolsCommand;
 import dev.stator.tools.client.AccessKey;
 import dev.stator.tools.client.ClientLoop;
@@ -20,18 +22,34 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 
-/** {@code stator canary} and {@code stator admin upgrade-check}, against a server. */
+/** {@code stator canary}, {@code stator admin upgrade-check} and the reporter, against a server. */
 @SuppressWarnings("NullAway.Init")
 class CanaryTest {
+    private static final String APPLICATION_ACCOUNT = "111122223333";
+
     @TempDir static Path directory;
     private static Stator stator;
     private static String url;
@@ -139,6 +157,64 @@ class CanaryTest {
         assertThat(run("admin", "upgrade-check", "--endpoint", url + "," + closed, state))
                 .isEqualTo(1);
         assertThat(out.toString(UTF_8)).startsWith("wait: ").contains(closed);
+    }
+
+    /** The interceptor's figures arrive under the account of the key, also those of an outage. */
+    @Test
+    void anApplicationReportsWhatItSees() throws IOException {
+        AvailabilityReporter reporter = new AvailabilityReporter("checkout", Duration.ZERO);
+        KeyedTable table = new KeyedTable("orders", "pk");
+        Map<String, AttributeValue> key = Map.of("pk", AttributeValue.fromS("1"));
+        try (DynamoDbClient plain = Stator.client(stator.endpoint(), key(APPLICATION_ACCOUNT));
+                DynamoDbClient client = reporting(url, reporter);
+                DynamoDbClient cutOff = reporting(closedUrl(), reporter)) {
+            table.createAndWait(plain);
+            client.putItem(put -> put.tableName("orders").item(key));
+            client.executeStatement(select -> select.statement(" select * from orders"));
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> cutOff.putItem(put -> put.tableName("orders").item(key)))
+                        .isInstanceOf(SdkClientException.class);
+            }
+            assertThatThrownBy(() -> client.getItem(get -> get.tableName("absent").key(key)))
+                    .isInstanceOf(ResourceNotFoundException.class);
+            for (String bad : List.of("other r1=99999999", "<b> r1=1", "other r1=1 x")) {
+                plain.listTables(list ->
+                        list.overrideConfiguration(c -> c.putHeader("X-Stator-Report", bad)));
+            }
+            client.listTables(); // It carries the last report, and is in none.
+        }
+        await().untilAsserted(() -> {
+            run("admin", "availability", "--endpoint", url, "--measure=application", "--json");
+            assertThat(printed().member("Subjects").list())
+                    .singleElement()
+                    .extracting(subject ->
+                            Stream.of(
+                                            subject.member("Account"),
+                                            subject.member("Name"),
+                                            subject.member("Reads").member("Requests"),
+                                            subject.member("Reads").member("Failed"),
+                                            subject.member("Writes").member("Requests"),
+                                            subject.member("Writes").member("Failed"))
+                                    .map(Json::text)
+                                    .toList())
+                    .isEqualTo(List.of(APPLICATION_ACCOUNT, "checkout", "2", "0", "3", "2"));
+        });
+    }
+
+    private static AwsCredentials key(String account) {
+        return AwsBasicCredentials.create(account, "any");
+    }
+
+    private static DynamoDbClient reporting(String endpoint, AvailabilityReporter reporter) {
+        return DynamoDbClient.builder()
+                .endpointOverride(URI.create(endpoint))
+                .region(Region.US_EAST_1)
+                .credentialsProvider(StaticCredentialsProvider.create(key(APPLICATION_ACCOUNT)))
+                .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .overrideConfiguration(settings ->
+                        settings.retryStrategy(AwsRetryStrategy.doNotRetry())
+                                .addExecutionInterceptor(reporter))
+                .build();
     }
 
     /** Passes calls on to the server, and changes its answers. */

@@ -8,6 +8,8 @@ public enum AlarmKind {
     AVAILABILITY_BURNS_SLOWLY("AvailabilityBurnsSlowly", Severity.WARNING, 0),
     CANARY_BURNS_FAST("CanaryBurnsFast", Severity.CRITICAL, 0),
     CANARY_BURNS_SLOWLY("CanaryBurnsSlowly", Severity.WARNING, 0),
+    CANARY_FAILS("CanaryFails", Severity.WARNING, 0),
+    NODE_WITHDRAWN("NodeWithdrawn", Severity.WARNING, 0),
     APPLICATION_BURNS("ApplicationBurns", Severity.WARNING, 0),
     NO_QUORUM("NoQuorum", Severity.CRITICAL, 0),
     NO_LEADER("NoLeader", Severity.CRITICAL, 60),

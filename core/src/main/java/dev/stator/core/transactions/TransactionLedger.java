@@ -40,7 +40,7 @@ public final class TransactionLedger {
     /** Not the form of an account's number, so that no client can have it. */
     public static final String ACCOUNT = "stator";
 
-    static final String TABLE = "transactions";
+    public static final String TABLE = "transactions";
 
     /** How often something is tried until the ledger counts as out of reach. */
     private static final int TRIES_MAX = 50;

@@ -115,6 +115,9 @@ public final class FeatureLevel {
     /** Auto-admin tells of the heat of partitions over time. */
     public static final int HEAT_MAP = 9;
 
+    /** Canaries have a table, and nodes tell them where they listen. */
+    public static final int CANARIES = 9;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 9;
 

@@ -28,6 +28,7 @@ public sealed interface Message
                 SplitMessage,
                 ThrottlingMessage,
                 TokenMessage,
+                CanaryMessage,
                 MetadataMessage,
                 AdminMessage {
 

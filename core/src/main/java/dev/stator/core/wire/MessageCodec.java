@@ -149,6 +149,7 @@ public final class MessageCodec {
             case IndexMessage index -> IndexCodec.write(start(writer, INDEX), index);
             case ThrottlingMessage throttling ->
                     ThrottlingCodec.write(start(writer, THROTTLING), throttling);
+            case CanaryMessage canary -> CanaryCodec.write(start(writer, CanaryCodec.KIND), canary);
             case TokenMessage tokens -> TokenCodec.write(start(writer, TOKENS), tokens);
             case MembershipMessage membership ->
                     MembershipCodec.write(start(writer, MEMBERSHIP), membership);
@@ -238,6 +239,7 @@ public final class MessageCodec {
             case SCRUB -> new Message.Scrub(ScrubCodec.read(reader));
             case ARCHIVE -> ArchiveCodec.read(reader);
             case THROTTLING -> ThrottlingCodec.read(reader);
+            case CanaryCodec.KIND -> CanaryCodec.read(reader);
             case TOKENS -> TokenCodec.read(reader);
             case SPLIT -> SplitCodec.read(reader);
             case MEMBERSHIP -> MembershipCodec.read(reader);

@@ -69,6 +69,7 @@ final class MessageLevels {
             case ThrottlingMessage.PushThrottling _, ThrottlingMessage.PeaksSeen _ ->
                     FeatureLevel.THROTTLING;
             case TokenMessage.AskTokens _, TokenMessage.GrantTokens _ -> FeatureLevel.THROTTLING;
+            case CanaryMessage.Presence _, CanaryMessage.Objection _ -> FeatureLevel.CANARIES;
             case Message.DiskFull _ -> FeatureLevel.FULL_DISKS;
             case Message.Bundle _ -> BUNDLES;
         };

@@ -33,6 +33,7 @@ public final class Recipients {
                     IndexMessage.AboutGap _,
                     IndexMessage.ChangesNotTaken _ ->
                     role == Address.Role.STORAGE;
+            case CanaryMessage _ -> false;
             case Message.PartitionAnswer _ ->
                     role == Address.Role.ROUTER || role == Address.Role.ADMIN;
             case MetadataMessage.GroupsEnded _ ->

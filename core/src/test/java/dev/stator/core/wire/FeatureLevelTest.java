@@ -40,6 +40,7 @@ class FeatureLevelTest {
                             + " StartTransfer ListTransfers AdminResponse.Transfers"
                             + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
                             + " DescribeHeat AdminResponse.Heat"
+                            + " Presence Objection"
                             + " AskTokens GrantTokens"
                             + " OverCap InsightsSetting ListInsights InsightsList DescribeConsumption AdminResponse.Consumed"
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"

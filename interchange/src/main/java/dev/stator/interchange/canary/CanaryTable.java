@@ -6,8 +6,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The table of a canary: on demand, with a global index and a stream. */
-public record CanaryTable(String name) {
+/**
+ * The table of a canary: on demand, with a global index.
+ *
+ * @param hasStream false if no round runs {@link Check#STREAM}
+ */
+public record CanaryTable(String name, boolean hasStream) {
     static final String INDEX = "by-mark";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{3,255}");
@@ -39,14 +43,24 @@ public record CanaryTable(String name) {
         Answer table = call(connection, "DescribeTable", naming(), NOT_FOUND);
         if (!table.isSuccess()) {
             call(connection, "CreateTable", definition(), "ResourceInUseException");
-            return false;
         }
+        return isReady(table);
+    }
+
+    /** Returns whether the table exists and is ready for rounds. */
+    public boolean isReady(Connection connection) throws IOException, InterruptedException {
+        return isReady(call(connection, "DescribeTable", naming(), NOT_FOUND));
+    }
+
+    private boolean isReady(Answer table) throws UnusableException {
         if (!table.at("/Table/TableStatus").equals("ACTIVE")) {
             return false;
         }
         if (!table.each("/Table/KeySchema", "/AttributeName").equals(List.of("pk", "sk"))
                 || !table.each("/Table/GlobalSecondaryIndexes", "/IndexName").equals(List.of(INDEX))
-                || !table.at("/Table/StreamSpecification/StreamViewType").equals("NEW_IMAGE")) {
+                || hasStream
+                        != table.at("/Table/StreamSpecification/StreamViewType")
+                                .equals("NEW_IMAGE")) {
             throw new UnusableException(
                     "the table '%s' exists, and no canary has created it".formatted(name));
         }
@@ -60,10 +74,13 @@ public record CanaryTable(String name) {
            {"AttributeName":"sk","AttributeType":"S"},{"AttributeName":"mark","AttributeType":"S"}],
          "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"},{"AttributeName":"sk","KeyType":"RANGE"}],
          "GlobalSecondaryIndexes":[{"IndexName":"by-mark","Projection":{"ProjectionType":"ALL"},
-           "KeySchema":[{"AttributeName":"mark","KeyType":"HASH"}]}],
-         "StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_IMAGE"}}\
+           "KeySchema":[{"AttributeName":"mark","KeyType":"HASH"}]}]%s}\
         """
-                .formatted(name);
+                .formatted(
+                        name,
+                        hasStream
+                                ? ",\"StreamSpecification\":{\"StreamEnabled\":true,\"StreamViewType\":\"NEW_IMAGE\"}"
+                                : "");
     }
 
     public void delete(Connection connection) throws IOException, InterruptedException {

@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SigV4Verifier {
     static final String TERMINATOR = "aws4_request";
-    private static final String ALGORITHM = "AWS4-HMAC-SHA256";
+    static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
     private final @Nullable Keys keys;
+    private final @Nullable SigV4Verifier ofCanaries;
     private final ThreadLocal<SigningCrypto> crypto = ThreadLocal.withInitial(SigningCrypto::new);
 
-    private SigV4Verifier(@Nullable Keys keys) {
+    private SigV4Verifier(@Nullable Keys keys, @Nullable SigV4Verifier ofCanaries) {
         this.keys = keys;
+        this.ofCanaries = ofCanaries;
     }
 
     /**
@@ -41,11 +43,18 @@ public final class SigV4Verifier {
             CredentialStore store, String service, Optional<String> region, InstantSource clock) {}
 
     public static SigV4Verifier strict(Keys keys) {
-        return new SigV4Verifier(keys);
+        return new SigV4Verifier(keys, null);
     }
 
     public static SigV4Verifier permissive() {
-        return new SigV4Verifier(null);
+        return new SigV4Verifier(null, null);
+    }
+
+    /**
+     * Returns a verifier that also accepts the canaries' key, and that one only with its secret.
+     */
+    public SigV4Verifier with(CanaryKey key) {
+        return new SigV4Verifier(keys, strict(key.keys()));
     }
 
     /**
@@ -56,6 +65,9 @@ public final class SigV4Verifier {
     public CallerIdentity verify(SignedMessage message) {
         QueryString query = QueryString.of(message.uri());
         Signature signature = Signature.of(message, query);
+        if (ofCanaries != null && signature.credential().startsWith(CanaryKey.CREDENTIAL_START)) {
+            return ofCanaries.verify(message);
+        }
         if (keys == null) {
             checkAlgorithm(signature);
             CredentialScope scope = CredentialScope.parse(signature.credential());
@@ -80,6 +92,9 @@ public final class SigV4Verifier {
 
     /** Returns the account of an access key, without proof that a request is of it. */
     public Optional<String> accountOf(String accessKeyId) {
+        if (ofCanaries != null && accessKeyId.equals(CanaryKey.ID)) {
+            return ofCanaries.accountOf(accessKeyId);
+        }
         return keys == null
                 ? Optional.of(CallerIdentity.ofAnyKey(accessKeyId, "").accountId())
                 : keys.store.find(accessKeyId).map(CredentialStore.AccessKey::accountId);

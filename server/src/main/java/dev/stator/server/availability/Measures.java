@@ -19,9 +19,6 @@ import java.util.concurrent.TimeUnit;
  * the alarms take it. Any thread may call it; nobody waits for a disk while holding its lock.
  */
 public final class Measures {
-    /** The account of the canaries. Their requests are not part of the server's measure. */
-    public static final String UNCOUNTED_ACCOUNT = "canary";
-
     /** Further applications of an account are counted together, until the day ends. */
     static final int APPLICATIONS_OF_ACCOUNT_MAX = 100;
 

@@ -191,6 +191,7 @@ public final class ConfigFile {
         Optional<Endpoint> metrics = metrics(flags.metricsPort());
         Optional<Integer> featureLevel =
                 top.integer("featureLevel", FeatureLevel.FIRST, FeatureLevel.HIGHEST);
+        boolean hasCanaries = top.bool("canaries").orElse(false);
         Optional<RpcTlsConfig> rpcTls = top.section("rpcTls").map(this::rpcTls);
         ScrubLimits scrub = scrub();
         ThrottlingMode throttling = throttling();
@@ -220,7 +221,8 @@ public final class ConfigFile {
                     archive,
                     buckets,
                     throttling,
-                    alarms);
+                    alarms,
+                    hasCanaries);
         } catch (ConfigException e) {
             throw new ConfigException(fileName + ": " + e.line());
         }

@@ -29,7 +29,8 @@ public record NodeConfig(
         ArchiveSettings archive,
         BucketSettings buckets,
         ThrottlingMode throttling,
-        AlarmSettings alarms) {
+        AlarmSettings alarms,
+        boolean hasCanaries) {
     public NodeConfig {
         nodes = List.copyOf(nodes);
         if (nodes.stream().noneMatch(node -> node.name().equals(name))) {
@@ -59,7 +60,8 @@ public record NodeConfig(
                 ArchiveSettings.NONE,
                 BucketSettings.NONE,
                 ThrottlingMode.OFF,
-                AlarmSettings.NONE);
+                AlarmSettings.NONE,
+                false);
     }
 
     public NodeConfig withScrub(ScrubLimits limits) {
@@ -76,7 +78,8 @@ public record NodeConfig(
                 archive,
                 buckets,
                 throttling,
-                alarms);
+                alarms,
+                hasCanaries);
     }
 
     public NodeConfig withArchive(ArchiveSettings settings) {
@@ -93,7 +96,8 @@ public record NodeConfig(
                 settings,
                 buckets,
                 throttling,
-                alarms);
+                alarms,
+                hasCanaries);
     }
 
     public NodeConfig withBuckets(BucketSettings settings) {
@@ -110,7 +114,8 @@ public record NodeConfig(
                 archive,
                 settings,
                 throttling,
-                alarms);
+                alarms,
+                hasCanaries);
     }
 
     public NodeConfig withThrottling(ThrottlingMode mode) {
@@ -127,7 +132,8 @@ public record NodeConfig(
                 archive,
                 buckets,
                 mode,
-                alarms);
+                alarms,
+                hasCanaries);
     }
 
     /** The node that this process is. */

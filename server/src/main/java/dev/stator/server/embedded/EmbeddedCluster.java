@@ -113,7 +113,12 @@ public final class EmbeddedCluster implements RunningServer {
             EmbeddedHandler handler = new EmbeddedHandler(routers, config);
             this.http =
                     ClientListener.start(
-                            config.http(), config.access(), memory, handler, Optional.empty());
+                            config.http(),
+                            config.access(),
+                            memory,
+                            handler,
+                            Optional.empty(),
+                            Optional.empty());
             loader.join();
             this.nodes =
                     new EmbeddedNodes(

@@ -1,5 +1,6 @@
 package dev.stator.server.frontend;
 
+import dev.stator.server.auth.CanaryKey;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.availability.Measures;
 import dev.stator.server.config.ClientAccess;
@@ -52,10 +53,12 @@ public final class ClientListener implements AutoCloseable {
             ClientAccess access,
             MemoryBudget memory,
             ApiHandler handler,
+            Optional<CanaryKey> canaryKey,
             Optional<MultiThreadIoEventLoopGroup> sharedThreads)
             throws StartException {
         List<FileWatch> watches = new ArrayList<>();
-        SigV4Verifier verifier = verifier(access, watches);
+        SigV4Verifier ofClients = verifier(access, watches);
+        SigV4Verifier verifier = canaryKey.map(ofClients::with).orElse(ofClients);
         Optional<TlsIdentity> tls = access.tls().map(files -> identity(files, watches));
         int loops = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, EVENT_LOOPS_MAX);
         HttpServerConfig config =

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #answer} and {@link #fail} may be called by other threads.
  */
 final class Exchange extends MeasuredRequest {
+    private static final AsciiString REPORT = AsciiString.cached("x-stator-report");
+
     private final HttpConnection connection;
     private final RequestId requestId = new RequestId();
     private final long receivedAtNanos;
@@ -26,6 +29,7 @@ final class Exchange extends MeasuredRequest {
     private final boolean http10;
     private final boolean isHead;
     private final @Nullable String acceptEncoding;
+    private final @Nullable String report;
     private final byte[] contentType;
     private final BufferBudget.Part memory;
     private final Reservation reservation;
@@ -49,6 +53,7 @@ final class Exchange extends MeasuredRequest {
         crossOrigin = headers.contains(HttpHeaderNames.ORIGIN);
         // Only the first of several is looked at, as the service does.
         acceptEncoding = headers.get(HttpHeaderNames.ACCEPT_ENCODING);
+        report = headers.get(REPORT);
         contentType = ContentTypes.ofResponse(headers.get(HttpHeaderNames.CONTENT_TYPE));
     }
 
@@ -69,9 +74,15 @@ final class Exchange extends MeasuredRequest {
         operation = asked;
     }
 
-    /** Counts the answer; what names no operation is not counted. */
+    /**
+     * Counts the answer; what names no operation is not counted, nor are the canaries. A report
+     * counts only with a success, since its application sends it again otherwise.
+     */
     void count(RequestOutcome outcome) {
-        if (operation != null) {
+        if (operation != null && !isOfCanary()) {
+            if (report != null && outcome == RequestOutcome.SUCCESS) {
+                loop().report(account(), report);
+            }
             long nanos = System.nanoTime() - receivedAtNanos;
             loop().meter().record(operation, outcome, nanos);
             boolean isTooLate = connection.hasInputEnded() && wasGivenUp(nanos);

@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.server.availability.ApplicationReports;
 import dev.stator.server.availability.LoopCounts;
 import dev.stator.server.availability.Measures;
 import dev.stator.server.metrics.RequestMeter;
@@ -12,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the connections of one event loop share. Everything but the two identities is the loop's
@@ -28,6 +30,7 @@ final class LoopContext {
     private final Runnable flush = this::flush;
     private boolean flushScheduled;
     private volatile Runnable lastTick = () -> {};
+    private volatile @Nullable ApplicationReports reports;
     private final Set<HttpConnection> connections = new LinkedHashSet<>();
 
     LoopContext(int index, EventLoop eventLoop) {
@@ -58,11 +61,20 @@ final class LoopContext {
 
     /** Hands the counts over at each tick, from now on. Any thread may call it. */
     void countInto(Measures measures) {
+        reports = new ApplicationReports(measures);
         Runnable tick = () -> counts.tick(measures, System.currentTimeMillis());
         lastTick = tick;
         var _ =
                 eventLoop.scheduleWithFixedDelay(
                         tick, 0, LoopCounts.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Takes what an application reports. Before counting has begun, nobody would see it. */
+    void report(String account, String header) {
+        ApplicationReports taker = reports;
+        if (taker != null) {
+            taker.take(account, header);
+        }
     }
 
     /** Hands the last counts over, and waits a little for that. Called by no event loop. */

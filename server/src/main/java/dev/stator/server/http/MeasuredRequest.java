@@ -8,8 +8,8 @@ import dev.stator.core.operations.api.ExecuteTransactionRequest;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.StatementText;
 import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.server.availability.LoopCounts;
-import dev.stator.server.availability.Measures;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -53,6 +53,17 @@ abstract class MeasuredRequest {
         request = read;
     }
 
+    /**
+     * Returns the account of the signature; empty until the request is authenticated and parsed.
+     */
+    final String account() {
+        return account;
+    }
+
+    final boolean isOfCanary() {
+        return account.equals(CanaryAccount.ID);
+    }
+
     /** The router has looked this table up for the request. */
     final void uses(String tableName) {
         if (table == null) {
@@ -78,7 +89,7 @@ abstract class MeasuredRequest {
         request = null;
         if ((read == null && outcome != RequestOutcome.FAILED)
                 || operation.isForOperators()
-                || account.equals(Measures.UNCOUNTED_ACCOUNT)) {
+                || isOfCanary()) {
             return;
         }
         Access access = READS.contains(operation) || selects(read) ? Access.READ : Access.WRITE;

@@ -8,7 +8,6 @@ import dev.stator.model.error.ApiError;
 import dev.stator.replication.GroupId;
 import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.NodeStatus;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -58,7 +58,7 @@ public final class HealthWatch implements AutoCloseable {
     private final ExpectedReplicas expected = new ExpectedReplicas();
     private final QuorumLoss ofControlPlane = new QuorumLoss("the control plane");
     private final QuorumLoss ofPartitions = new QuorumLoss("all its partitions");
-    private final Deque<String> unsent = new ArrayDeque<>();
+    private final Deque<String> unsent = new ConcurrentLinkedDeque<>();
     private final Thread thread = Thread.ofVirtual().name("health-watch").unstarted(this::run);
     private volatile boolean hasQuorum;
 
@@ -198,9 +198,10 @@ public final class HealthWatch implements AutoCloseable {
         note(name + " " + words);
     }
 
-    private void note(String event) {
-        if (unsent.size() == UNSENT_MAX) {
-            unsent.removeFirst();
+    /** Adds an event to the journal once the control plane answers. Any thread may call it. */
+    public void note(String event) {
+        if (unsent.size() >= UNSENT_MAX) {
+            unsent.pollFirst();
         }
         unsent.add(event);
     }

@@ -505,6 +505,11 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     @Override
+    public boolean isWithdrawn() {
+        return plan.news().isWithdrawn();
+    }
+
+    @Override
     public boolean mayLead() {
         return plan.news().mayLead();
     }

@@ -6,6 +6,7 @@ import dev.stator.core.wire.AdminMessage.AdminAnswer;
 import dev.stator.core.wire.AdminMessage.AdminCall;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -14,9 +15,11 @@ import dev.stator.core.wire.NodeRole;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.server.archive.ProcessArchive;
+import dev.stator.server.auth.CanaryKey;
 import dev.stator.server.availability.Watch;
 import dev.stator.server.availability.WatchMetrics;
 import dev.stator.server.buckets.Buckets;
+import dev.stator.server.canary.Canaries;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.directory.DataDirectory;
@@ -76,6 +79,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,6 +116,11 @@ final class NodeProcess implements RunningServer {
 
     /** Whether a version that keeps no history could open the directory before this run. */
     private boolean mayFollowOlder;
+
+    /** It is in use also without canaries, so that their calls never pass for a client's. */
+    private final CanaryKey canaryKey = CanaryKey.random();
+
+    private volatile Optional<Canaries> canaries = Optional.empty();
 
     private final ClientListener http;
     private volatile Optional<MetricsEndpoint> metrics = Optional.empty();
@@ -207,20 +216,9 @@ final class NodeProcess implements RunningServer {
         parts.push(transport);
         toOthers = Optional.of(transport);
         KnownThrottling throttling = new KnownThrottling(config.throttling(), levels::inForce);
-        Routers own =
-                new Routers(
-                        self,
-                        nodes.present().nodes(),
-                        config.access(),
-                        false,
-                        envelope ->
-                                sendOfRouter(
-                                        FeatureLevel.ofRouter(envelope, levels.inForce()),
-                                        transport),
-                        () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
-                        throttling);
+        Routers own = newRouters(self, nodes, levels, transport, throttling);
         routers = Optional.of(own);
-        News news = new News(levels, transport, nodes, clocks, throttling);
+        News news = new News(levels, transport, nodes, clocks, throttling, this::isWithdrawn);
         NodeRuntime runtime = runtime(genesis, files, transport, own, news, threads);
         restorable = Optional.empty();
         parts.push(runtime);
@@ -228,27 +226,72 @@ final class NodeProcess implements RunningServer {
         parts.push(runtime::handOver);
         node = Optional.of(runtime);
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
+        ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
+        if (config.hasCanaries()) {
+            canaries =
+                    Optional.of(
+                            new Canaries(
+                                    new Canaries.Host(
+                                            place,
+                                            transport,
+                                            levels::inForce,
+                                            controlPlane,
+                                            watch.measures())));
+        }
         nodes.follow(present -> know(present, self, addresses));
         rpc.hasShards(shards);
         rpc.onMessage(genesis.clusterId(), self, runtime::admit, this::receive, levels);
         runtime.start();
-        ClusterNode place = ClusterJoin.self(config, self).inRack(config.self().rack());
         parts.push(new OwnEntry(place, nodes, levels::inForce, controlPlane).startIn(group.next()));
         ClientListener server = listenForClients(own, runtime, threads);
         HealthWatch health = watchHealth(runtime, nodes, controlPlane);
         tellMetrics(server, runtime, rpc, health);
         startWatch(server, files, genesis, health);
+        canaries.ifPresent(part -> startCanaries(part, server, health));
         return server;
+    }
+
+    private Routers newRouters(
+            NodeId self,
+            KnownNodes nodes,
+            AnnouncedLevels levels,
+            Transport transport,
+            KnownThrottling throttling) {
+        return new Routers(
+                self,
+                nodes.present().nodes(),
+                config.access(),
+                false,
+                envelope ->
+                        sendOfRouter(FeatureLevel.ofRouter(envelope, levels.inForce()), transport),
+                () -> new RouterClocks(new MonotonicClock()::nanos, clocks::agreedMillis),
+                throttling);
+    }
+
+    private void startCanaries(Canaries part, ClientListener server, HealthWatch health) {
+        parts.push(part);
+        watch.alarms().add(part::conditions);
+        part.start(server.address(), config.access().tls().isPresent(), canaryKey, health::note);
+    }
+
+    private boolean isWithdrawn() {
+        return canaries.filter(Canaries::isWithdrawn).isPresent();
     }
 
     private ClientListener listenForClients(Routers own, NodeRuntime runtime, NodeThreads threads)
             throws StartException {
-        RoleHandler handler = new RoleHandler(config.self(), own, runtime);
+        RoleHandler handler = new RoleHandler(config.self(), own, runtime, this::isWithdrawn);
         boolean isRouter = config.self().roles().has(NodeRole.ROUTER);
         ClientAccess access = isRouter ? config.access() : config.access().withoutConsole();
         parts.push(watch); // It closes after the listener, and so gets the last counts.
         ClientListener server =
-                ClientListener.start(config.self().http(), access, memory, handler, threads.http());
+                ClientListener.start(
+                        config.self().http(),
+                        access,
+                        memory,
+                        handler,
+                        Optional.of(canaryKey),
+                        threads.http());
         parts.push(server);
         return server;
     }
@@ -356,6 +399,7 @@ final class NodeProcess implements RunningServer {
         toOthers.ifPresent(transport -> transport.become(addresses.others(nodes, self)));
         routers.ifPresent(all -> all.know(nodes.nodes()));
         node.ifPresent(runtime -> runtime.know(nodes));
+        canaries.ifPresent(part -> part.know(nodes.nodes()));
     }
 
     private NodeThreads startThreads() {
@@ -384,8 +428,14 @@ final class NodeProcess implements RunningServer {
             RpcTransport transport,
             KnownNodes nodes,
             WallClocks clocks,
-            KnownThrottling throttling)
+            KnownThrottling throttling,
+            BooleanSupplier withdrawn)
             implements ClusterNews {
+        @Override
+        public boolean isWithdrawn() {
+            return withdrawn.getAsBoolean();
+        }
+
         @Override
         public boolean mayLead() {
             return clocks.isRight();
@@ -451,6 +501,8 @@ final class NodeProcess implements RunningServer {
     private void deliver(Envelope envelope, int wireBytes) {
         if (envelope.to().role() == Address.Role.ROUTER) {
             routers.ifPresent(all -> all.deliver(envelope));
+        } else if (envelope.message() instanceof CanaryMessage message) {
+            canaries.ifPresent(own -> own.receive(envelope.from().node(), message));
         } else if (Watch.isAsked(envelope)) {
             toOthers.ifPresent(transport -> watch.answer(envelope, transport));
         } else {

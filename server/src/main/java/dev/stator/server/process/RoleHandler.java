@@ -13,10 +13,11 @@ import dev.stator.server.http.ApiHandler;
 import dev.stator.server.node.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Handles a node's HTTP requests according to its roles. Only a router serves clients. Every node
- * answers readiness probes, and is ready under these conditions:
+ * answers readiness probes, and is ready under these conditions, unless it has withdrawn:
  *
  * <pre>
  * router          a quorum has the list of tables, and a MemDS node answers
@@ -24,7 +25,8 @@ import java.util.Optional;
  * storage, log    a quorum has the list of tables
  * </pre>
  */
-record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements ApiHandler {
+record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node, BooleanSupplier isWithdrawn)
+        implements ApiHandler {
     private static final ApiResponse READY = new ListTablesResponse(List.of(), Optional.empty());
     private static final ApiError NOT_READY =
             new ApiError.ServiceUnavailable("The node does not know which tables there are");
@@ -46,6 +48,8 @@ record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node) implements
                                 "Node '%s' takes no requests: it has not the role router"
                                         .formatted(self.name())));
             }
+        } else if (isWithdrawn.getAsBoolean()) {
+            call.fail(new ApiError.ServiceUnavailable("The node has withdrawn"));
         } else if (isRouter) {
             routers.askMemDs(
                     call,

@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.SystemTables;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.transactions.LedgerRecord;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
@@ -36,6 +37,9 @@ final class FoundTables {
             TableDescriptor table = record.table();
             addIds(record, named);
             groups.add(table);
+            if (CanaryAccount.owns(table)) {
+                continue;
+            }
             List<Piece> pieces = groups.piecesOf(table.id().value());
             if (LedgerRecord.isLedger(table)) {
                 ledger = pieces;

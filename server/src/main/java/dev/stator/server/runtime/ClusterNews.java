@@ -13,6 +13,11 @@ public interface ClusterNews {
         return true;
     }
 
+    /** Whether the node fails its canaries, so that others should lead where they can. */
+    default boolean isWithdrawn() {
+        return false;
+    }
+
     /** The highest feature level that every node of the cluster offers at present. */
     default int offeredLevel() {
         return FeatureLevel.HIGHEST;

@@ -125,6 +125,10 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
 
         default void itemExpired(TableId table) {}
 
+        default boolean isWithdrawn() {
+            return false;
+        }
+
         default boolean mayLead() {
             return true;
         }
@@ -417,6 +421,11 @@ public final class ShardRunner implements ShardPort, EventLoop.Owner, Uploader.S
     @Override
     public void itemExpired(TableId table) {
         node.itemExpired(table);
+    }
+
+    @Override
+    public boolean isWithdrawn() {
+        return node.isWithdrawn();
     }
 
     @Override

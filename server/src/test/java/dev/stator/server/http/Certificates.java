@@ -7,37 +7,39 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
 /** Certificates for tests, made by the JDK's own keytool. */
-final class Certificates {
+public final class Certificates {
     private static final char[] PASSWORD = "password".toCharArray();
 
     private Certificates() {}
 
-    /** A certificate that vouches for itself, for localhost. */
-    static TlsFiles make(Path directory, String name, String algorithm) throws Exception {
+    /** A certificate that vouches for itself, for localhost. The options go to keytool. */
+    public static TlsFiles make(Path directory, String name, String algorithm, String... options)
+            throws Exception {
         Path store = directory.resolve(name + ".p12");
-        Process keytool =
-                new ProcessBuilder(
-                                List.of(
-                                        System.getProperty("java.home") + "/bin/keytool",
-                                        "-genkeypair",
-                                        "-alias",
-                                        "a",
-                                        "-keyalg",
-                                        algorithm,
-                                        "-dname",
-                                        "CN=" + name,
-                                        "-ext",
-                                        "SAN=dns:localhost,ip:127.0.0.1",
-                                        "-keystore",
-                                        store.toString(),
-                                        "-storepass",
-                                        new String(PASSWORD)))
-                        .redirectErrorStream(true)
-                        .start();
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                System.getProperty("java.home") + "/bin/keytool",
+                                "-genkeypair",
+                                "-alias",
+                                "a",
+                                "-keyalg",
+                                algorithm,
+                                "-dname",
+                                "CN=" + name,
+                                "-ext",
+                                "SAN=dns:localhost,ip:127.0.0.1",
+                                "-keystore",
+                                store.toString(),
+                                "-storepass",
+                                new String(PASSWORD)));
+        command.addAll(List.of(options));
+        Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(keytool.getInputStream().readAllBytes(), US_ASCII);
         if (keytool.waitFor() != 0) {
             throw new AssertionError(output);

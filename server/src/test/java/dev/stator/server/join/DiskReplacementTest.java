@@ -165,7 +165,8 @@ class DiskReplacementTest {
                         ArchiveSettings.NONE,
                         BucketSettings.NONE,
                         ThrottlingMode.OFF,
-                        AlarmSettings.NONE);
+                        AlarmSettings.NONE,
+                        true);
         return run(config, empty);
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.Message;
 import dev.stator.core.wire.TokenMessage;
 import dev.stator.replication.GroupMessage;
@@ -12,7 +13,7 @@ public record MessageKind(Class<?> type) {
     /** What the members of a replication group say to each other. */
     public static final List<MessageKind> REPLICATION = of(GroupMessage.class);
 
-    /** All but those of throttled clusters alone, in the order in which they are declared. */
+    /** All but those of throttling and of canaries, in the order in which they are declared. */
     public static final List<MessageKind> ALL = all();
 
     private static List<MessageKind> all() {
@@ -21,6 +22,7 @@ public record MessageKind(Class<?> type) {
         for (MessageKind kind : of(Message.class)) {
             if (kind.type() != Message.Replication.class
                     && kind.type() != Message.Bundle.class // A transport's own affair.
+                    && !CanaryMessage.class.isAssignableFrom(kind.type())
                     && !TokenMessage.class.isAssignableFrom(kind.type())
                     && kind.type() != Message.BetweenNodes.class) {
                 all.add(kind);

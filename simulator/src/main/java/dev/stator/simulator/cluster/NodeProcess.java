@@ -10,6 +10,7 @@ import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRanges;
 import dev.stator.core.wire.Address;
+import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.ClusterNode;
 import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
@@ -73,6 +74,7 @@ final class NodeProcess implements ArchiveHost {
     private final Optional<ArchiveProcess> archive;
     private final AdminProcess admin;
     private final RouterProcess router;
+    private final Optional<CanaryProcess> canary;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
     private boolean alive = true;
@@ -129,6 +131,7 @@ final class NodeProcess implements ArchiveHost {
                         .map(given -> new ArchiveProcess(this, given, spool.orElseThrow()));
         this.admin = new AdminProcess(this);
         this.router = new RouterProcess(this);
+        this.canary = node.cluster().prober().map(prober -> new CanaryProcess(this, prober));
     }
 
     private static List<NodeId> ids(NodeList nodes) {
@@ -152,6 +155,11 @@ final class NodeProcess implements ArchiveHost {
         shards.forEach(shard -> shard.know(nodes.nodes()));
         router.know(nodes.nodes());
         memDs.become(nodes.nodes());
+        canary.ifPresent(role -> role.know(nodes.nodes()));
+    }
+
+    boolean isWithdrawn() {
+        return canary.filter(CanaryProcess::isWithdrawn).isPresent();
     }
 
     void handOver() {
@@ -246,6 +254,7 @@ final class NodeProcess implements ArchiveHost {
         spool.ifPresent(SpoolProcess::start);
         admin.start();
         router.start();
+        canary.ifPresent(CanaryProcess::start);
         deliverLate(node.forgotten().lateRequests());
     }
 
@@ -384,6 +393,10 @@ final class NodeProcess implements ArchiveHost {
     }
 
     private void dispatch(Envelope envelope) {
+        if (envelope.message() instanceof CanaryMessage message) {
+            canary.ifPresent(role -> role.receive(envelope.from().node(), message));
+            return;
+        }
         switch (envelope.to().role()) {
             case STORAGE -> shardFor(envelope).deliver(envelope);
             case MEMDS -> memDs.receive(envelope, clockNanos());

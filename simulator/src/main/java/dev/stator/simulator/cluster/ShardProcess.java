@@ -653,6 +653,11 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
     }
 
     @Override
+    public boolean isWithdrawn() {
+        return process.isWithdrawn();
+    }
+
+    @Override
     public boolean diskIsExhausted() {
         return diskIsFull();
     }

@@ -95,6 +95,7 @@ public final class SimulatedCluster {
     private static final List<NodeRole> SPECIALISTS =
             List.of(NodeRole.LOG, NodeRole.MEMDS, NodeRole.ROUTER, NodeRole.MEMDS, NodeRole.ROUTER);
 
+    private Optional<CanaryProcess.Prober> prober = Optional.empty();
     private final Simulation simulation;
     private final Setup setup;
     private Optional<SimulatedScrub> scrub = Optional.empty();
@@ -201,6 +202,15 @@ public final class SimulatedCluster {
 
     @Nullable CostModel costModelOf(SimulatedNode node) {
         return costModel != null && costModel.covers(node.id()) ? costModel : null;
+    }
+
+    /** Gives the cluster canaries. Call it before the nodes start. */
+    public void addCanaries(CanaryProcess.Prober added) {
+        prober = Optional.of(added);
+    }
+
+    Optional<CanaryProcess.Prober> prober() {
+        return prober;
     }
 
     public Setup setup() {

@@ -206,6 +206,11 @@ public final class SimulatedNode {
         return process == null && simulation().nowNanos() - downSinceNanos >= nanos;
     }
 
+    /** Whether it fails its canaries, and has withdrawn for that. */
+    public boolean isWithdrawn() {
+        return process != null && process.isWithdrawn();
+    }
+
     public boolean isUp() {
         return process != null;
     }

@@ -51,7 +51,7 @@ public final class CanaryRun implements AutoCloseable {
         this.plan = plan;
         this.changes = changes;
         this.warnings = warnings;
-        table = plan.keptTable().orElseGet(() -> new CanaryTable("stator-canary-" + id));
+        table = plan.keptTable().orElseGet(() -> new CanaryTable("stator-canary-" + id, true));
         loop = new ClientLoop(plan.authorities());
         for (CanaryPlan.Target target : plan.targets()) {
             lanes.add(new Lane(target, new Canary(table, id + "-" + lanes.size())));

@@ -118,7 +118,8 @@ final class CanaryCommand implements Callable<Integer> {
 
     private Optional<CanaryTable> kept() {
         try {
-            return Optional.ofNullable(table.<String>getValue()).map(CanaryTable::new);
+            return Optional.ofNullable(table.<String>getValue())
+                    .map(name -> new CanaryTable(name, true));
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "--table: " + e.getMessage(), e);
         }

@@ -130,7 +130,7 @@ final class UpgradeCheck implements AutoCloseable {
         long now = Instant.now().getEpochSecond();
         long from =
                 Math.clamp(baseline.at().getEpochSecond(), now - WINDOW_MAX.toSeconds(), now - 1);
-        String request = "{\"From\":%d,\"StepSeconds\":10,\"Subjects\":1}".formatted(from);
+        String request = "{\"From\":%d,\"StepSeconds\":10,\"Subjects\":0}".formatted(from);
         for (CanaryPlan.Target target : plan.targets()) {
             try {
                 reading.addNodes(

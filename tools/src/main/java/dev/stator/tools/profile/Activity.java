@@ -56,6 +56,7 @@ public enum Activity {
             "dev.stator.server.directory.",
             "dev.stator.server.frontend.",
             "dev.stator.server.monitoring.",
+            "dev.stator.server.canary.",
             "dev.stator.server.availability.",
             "dev.stator.core.availability.",
             "dev.stator.core.alarms.",

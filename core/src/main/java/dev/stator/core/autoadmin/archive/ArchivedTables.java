@@ -6,6 +6,7 @@ import dev.stator.core.wire.ArchiveAssignment.Partition;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveAssignment.Table;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableId;
@@ -115,7 +116,8 @@ final class ArchivedTables {
 
     private boolean follow(TableRecord record) {
         PointInTimeRecovery recovery = record.table().settings().recovery();
-        if (recovery == null && !archivesAll && !isPinned(record.id())) {
+        boolean isImplied = archivesAll && !CanaryAccount.owns(record.table());
+        if (recovery == null && !isImplied && !isPinned(record.id())) {
             forget(record.id());
             return false;
         }

@@ -9,6 +9,7 @@ import dev.stator.core.wire.AdminMessage.GroupReport;
 import dev.stator.core.wire.AdminMessage.MemberReport;
 import dev.stator.core.wire.MetadataMessage.GroupProgress;
 import dev.stator.core.wire.MetadataMessage.GroupRoute;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
@@ -60,9 +61,12 @@ final class GroupReader {
         return new AdminResponse.Groups(more ? page.subList(0, limit) : page, more);
     }
 
-    /** Returns the partitions of a table and its indexes, without those that are being deleted. */
+    /**
+     * Returns the partitions of a table and its indexes, without those that are being deleted, and
+     * those of the canaries.
+     */
     private static List<PartitionDescriptor> staying(TableRecord record) {
-        if (record.status() == TableStatus.DELETING) {
+        if (record.status() == TableStatus.DELETING || CanaryAccount.owns(record.table())) {
             return List.of();
         }
         List<PartitionDescriptor> staying = new ArrayList<>(record.table().partitions());

@@ -7,6 +7,7 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.HeatMap;
 import dev.stator.core.wire.PartitionReport;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.replication.GroupId;
@@ -36,6 +37,9 @@ final class PartitionReader {
     AdminResponse list(long afterGroup) {
         after = afterGroup;
         for (TableRecord record : context.tables().all()) {
+            if (CanaryAccount.owns(record.table())) {
+                continue;
+            }
             add(record, "", record.table().partitions());
             for (SecondaryIndex.Global index : record.table().schema().globalIndexes()) {
                 add(record, index.name(), index.placement().partitions());

@@ -39,6 +39,8 @@ public final class HandOver {
     /** The new leaders that do not serve yet. */
     private final SequencedSet<HostedReplica> beginning = new LinkedHashSet<>();
 
+    private final Retreat retreat = new Retreat();
+
     private boolean isStopping;
     private long progressNanos;
 
@@ -80,6 +82,9 @@ public final class HandOver {
                     .limit(GROUPS_MAX)
                     .toList()
                     .forEach(replica -> replica.handOver(shard.nowNanos()));
+        }
+        if (shard.port().isWithdrawn()) {
+            retreat.advance(replicas, shard.nowNanos());
         }
         if (!isFit() && replicas.stream().anyMatch(HostedReplica::leads) && !waitsForRoom()) {
             resignAll();
@@ -125,13 +130,16 @@ public final class HandOver {
     }
 
     /**
-     * Accepts or passes on a leadership for which this node is the first successor. A damaged
-     * replica passes it on, unless only the resigned leader would be left.
+     * Accepts or passes on a leadership for which this node is the first successor. A replica that
+     * is damaged, or whose node has withdrawn, passes it on, unless only the resigned leader would
+     * be left.
      *
      * @return whether the replica should campaign at once
      */
     public boolean succeeds(HostedReplica replica, GroupMessage.HandedOver handedOver) {
-        boolean passesOn = replica.storage().isDamaged() && handedOver.successors().size() > 2;
+        boolean passesOn =
+                (replica.storage().isDamaged() || shard.port().isWithdrawn())
+                        && handedOver.successors().size() > 2;
         boolean wantsToLead =
                 mayCampaign()
                         && behindNanos() < timing.leaseNanos()

@@ -264,6 +264,11 @@ public interface ShardPort {
         return Throttling.OFF;
     }
 
+    /** Returns whether this node fails its canaries, so that others should lead where they can. */
+    default boolean isWithdrawn() {
+        return false;
+    }
+
     /** Returns whether this node may lead groups. */
     default boolean mayLead() {
         return true;

@@ -17,6 +17,7 @@ import dev.stator.core.wire.ClusterRestore.State;
 import dev.stator.core.wire.ClusterRestore.Summary;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -268,6 +269,7 @@ public final class Inventory {
     private static boolean isChosen(TableDescriptor table, List<String> names) {
         // At any moment each transaction is whole or absent, so a new cluster needs no old ledger.
         return !table.accountId().equals(TransactionLedger.ACCOUNT)
+                && !CanaryAccount.owns(table)
                 && (names.isEmpty()
                         || names.contains(table.name())
                         || names.contains(SystemItems.sortKey(table.accountId(), table.name())));

@@ -1,0 +1,93 @@
+package dev.stator.simulator.cluster;
+
+import dev.stator.core.canary.CanaryRole;
+import dev.stator.core.canary.CanaryTiming;
+import dev.stator.core.canary.Probe;
+import dev.stator.core.wire.CanaryMessage;
+import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.NodeRole;
+import dev.stator.replication.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** A node's part in the canaries, in a cluster that was given a way to probe. */
+public final class CanaryProcess {
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final NodeProcess process;
+    private final Prober prober;
+    private final CanaryRole role;
+
+    /** The nodes whose probe is under way, or was begun less than a period ago. */
+    private final Set<NodeId> probed = new TreeSet<>();
+
+    /** Talks through the endpoint of a node. */
+    public interface Prober {
+        /**
+         * @param then takes the problem, or an empty text; exactly once
+         */
+        void probe(SimulatedNode from, SimulatedNode to, Consumer<String> then);
+    }
+
+    CanaryProcess(NodeProcess process, Prober prober) {
+        this.process = process;
+        this.prober = prober;
+        SimulatedNode node = process.node();
+        role =
+                new CanaryRole(
+                        node.id(),
+                        node.starts(),
+                        CanaryTiming.DEFAULT,
+                        node.cluster().network()::send,
+                        process.clockNanos());
+    }
+
+    void start() {
+        SimulatedNode node = process.node();
+        know(node.known().nodes());
+        if (node.place().has(NodeRole.ROUTER)) {
+            role.open(new CanaryMessage.Entrance(node.name(), "secret " + node.starts()), true);
+        }
+        tick();
+    }
+
+    void know(List<ClusterNode> nodes) {
+        role.know(nodes, process.clockNanos());
+    }
+
+    void receive(NodeId from, CanaryMessage message) {
+        role.receive(from, message, process.clockNanos());
+    }
+
+    boolean isWithdrawn() {
+        return role.withdrawal(process.clockNanos()).isPresent();
+    }
+
+    private void tick() {
+        role.onTick(process.clockNanos());
+        for (CanaryRole.Target target : role.targets(process.clockNanos())) {
+            if (probed.add(target.node().node())) {
+                probe(target.node().node());
+            }
+        }
+        process.after(TICK_NANOS, this::tick);
+    }
+
+    private void probe(NodeId target) {
+        long startNanos = process.clockNanos();
+        prober.probe(
+                process.node(),
+                process.node().cluster().node(target),
+                problem ->
+                        process.run(() -> {
+                            long endNanos = process.clockNanos();
+                            role.onProbe(target, new Probe(startNanos, endNanos, problem));
+                            process.after(
+                                    Math.max(0, startNanos + role.probeNanos() - endNanos),
+                                    () -> probed.remove(target));
+                        }));
+    }
+}
