@@ -1,5 +1,6 @@
 package dev.stator.simulator.capacity;
 
+import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.simulator.capacity.Plot.Pen;
@@ -63,24 +64,13 @@ final class CapacityPlots {
     }
 
     static Plot onDemand(long seed) {
-        ThrottlingSetting usual = ThrottlingSetting.DEFAULT;
-        LoadedTable table =
-                new LoadedTable(
-                        seed,
-                        ROUTERS,
-                        new ThrottlingSetting(
-                                usual.version(),
-                                usual.mode(),
-                                usual.partitionCaps(),
-                                usual.burstSeconds(),
-                                60,
-                                usual.quotas(),
-                                usual.accountQuotas()));
+        LoadedTable table = new LoadedTable(seed, ROUTERS, ThrottlingSetting.DEFAULT);
+        table.set(new ThrottlingChange.Value(ThrottlingChange.Parameter.DOUBLING_SECONDS, 60));
         table.cluster().splitUpTo(PARTITIONS_MAX);
         table.create(Optional.empty());
-        table.writeItemsOf(20);
+        table.writeItemsOf(40);
         int[][] unitsAndSeconds = {
-            {1_500, 15}, {3_000, 15}, {1_500, 15}, {6_000, 15}, {18_000, 100}
+            {1_500, 15}, {3_000, 15}, {1_500, 15}, {6_000, 15}, {18_000, 95}
         };
         double[] capacity = new double[Arrays.stream(unitsAndSeconds).mapToInt(it -> it[1]).sum()];
         for (int[] step : unitsAndSeconds) {

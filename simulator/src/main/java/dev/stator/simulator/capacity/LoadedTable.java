@@ -21,7 +21,9 @@ import dev.stator.core.operations.api.ThroughputSettings;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingMode;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.core.wire.TokenMessage;
@@ -148,6 +150,14 @@ final class LoadedTable {
         simulation.runFor(SECOND);
         beganAtNanos = simulation.nowNanos();
         outcomes.clear();
+    }
+
+    /** Changes the cluster's stored setting, as an operator does. It replaces the first one. */
+    void set(ThrottlingChange.Value value) {
+        ThrottlingChange change =
+                new ThrottlingChange(Optional.empty(), Optional.empty(), false, List.of(value));
+        routers.getFirst().administer(new AdminRequest.ChangeThrottling(change), _ -> {});
+        simulation.runFor(SECOND);
     }
 
     TableDescriptor table() {

@@ -9,7 +9,7 @@ import java.util.Locale;
 final class Plot {
     private static final int WIDTH = 640;
     private static final int HEIGHT = 280;
-    private static final int LEFT = 60;
+    private static final int LEFT = 70;
     private static final int RIGHT = WIDTH - 20;
     private static final int TOP = 60;
     private static final int BOTTOM = HEIGHT - 40;
