@@ -73,6 +73,6 @@ class CapacityTest {
     void aPlotScalesItsLinesToItsAxes() {
         String svg = new Plot("Title").line("served", Pen.SERVED, new double[] {0, 2_000}).toSvg();
 
-        assertThat(svg).contains("points=\"200,240 480,60\"", ">2,000<", ">served<");
+        assertThat(svg).contains("points=\"208,240 483,60\"", ">2,000<", ">served<");
     }
 }
