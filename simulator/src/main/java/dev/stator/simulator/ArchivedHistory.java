@@ -2,12 +2,14 @@ package dev.stator.simulator;
 
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.simulator.check.ArchiveChecker;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -174,14 +176,27 @@ final class ArchivedHistory {
     /** Restores the tables as the clients have left them, and lets the client rest. */
     void restoreLast() {
         client.finish(!wasAClockWrong());
+        if (!hasArchive()) {
+            return;
+        }
         simulation.runUntil(() -> client.unfinished().isEmpty(), CATCHING_UP_NANOS_MAX);
         if (!simulation.stopped()) {
             client.unfinished().ifPresent(what -> violation(what + "; " + checker.status()));
         }
     }
 
+    /** A node that is lost before its upgrade keeps the cluster at a level without an archive. */
+    private boolean hasArchive() {
+        return cluster.versions().isInForce(FeatureLevel.RESTORES)
+                || cluster.versions().members().stream().noneMatch(SimulatedNode::lost);
+    }
+
     /** Rebuilds the archived partitions among these, and judges all that was read and restored. */
     void check(List<ReplicaDescriptor> partitions) {
+        if (!hasArchive()) {
+            isOver = true;
+            return;
+        }
         List<GroupId> groups =
                 partitions.stream()
                         .filter(group ->

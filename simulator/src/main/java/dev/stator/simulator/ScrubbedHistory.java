@@ -119,6 +119,7 @@ final class ScrubbedHistory {
 
     private boolean hasThreeCopies(ReplicaDescriptor group) {
         return cluster.setup().usual().snapshotLevel() >= FeatureLevel.SCRUB
+                && cluster.versions().isInForce(FeatureLevel.SCRUB)
                 && !group.group().equals(GroupId.SYSTEM)
                 && group.members().size() == 3
                 && nodesOf(group)
