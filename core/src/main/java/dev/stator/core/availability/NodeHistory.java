@@ -1,8 +1,8 @@
 package dev.stator.core.availability;
 
+import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
-import dev.stator.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

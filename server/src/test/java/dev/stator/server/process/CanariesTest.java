@@ -137,7 +137,9 @@ class CanariesTest {
                             .contains("\"TableNames\":[]");
                 });
         for (String name :
-                List.of("stator-canaries", "arn:aws:dynamodb:us-east-1:canary:table/stator-canaries")) {
+                List.of(
+                        "stator-canaries",
+                        "arn:aws:dynamodb:us-east-1:canary:table/stator-canaries")) {
             assertThat(ApiCalls.call(node, "Scan", "{'TableName':'" + name + "'}"))
                     .contains("__type");
         }

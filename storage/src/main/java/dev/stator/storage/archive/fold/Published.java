@@ -1,22 +1,22 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveAssignment.Pin;
-import dev.stator.core.wire.ArchivedMoments.Reach;
-import dev.stator.core.wire.ArchivedMoments;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Map;
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
+import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.TableHistory;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 

@@ -1,9 +1,9 @@
 package dev.stator.storage.archive.manifest;
 
-import dev.stator.storage.archive.layer.Rank;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.layer.Rank;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
