@@ -34,7 +34,8 @@ class WithdrawalTest {
         Watched(int nodes, long seed) {
             super(nodes, 0, seed);
             this.seed = seed;
-            cluster.addCanaries(this::probe);
+            cluster.addCanaries(
+                    (from, to, then) -> probe(cluster.node(from), cluster.node(to), then));
             createTable(PARTITIONS);
         }
 

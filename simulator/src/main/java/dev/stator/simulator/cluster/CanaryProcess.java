@@ -5,6 +5,7 @@ import dev.stator.core.canary.CanaryTiming;
 import dev.stator.core.canary.Probe;
 import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.ClusterNode;
+import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.NodeRole;
 import dev.stator.replication.NodeId;
 import java.util.List;
@@ -17,7 +18,9 @@ import java.util.function.Consumer;
 public final class CanaryProcess {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final NodeProcess process;
+    private final Host process;
+    private final ClusterNode place;
+    private final long starts;
     private final Prober prober;
     private final CanaryRole role;
 
@@ -29,27 +32,33 @@ public final class CanaryProcess {
         /**
          * @param then takes the problem, or an empty text; exactly once
          */
-        void probe(SimulatedNode from, SimulatedNode to, Consumer<String> then);
+        void probe(NodeId from, NodeId to, Consumer<String> then);
     }
 
-    CanaryProcess(NodeProcess process, Prober prober) {
+    /** The process of the node. Its actions end with it, and wait while it stands still. */
+    interface Host {
+        long clockNanos();
+
+        void after(long realNanos, Runnable action);
+
+        void run(Runnable action);
+    }
+
+    CanaryProcess(
+            Host process, ClusterNode place, long starts, Consumer<Envelope> send, Prober prober) {
         this.process = process;
+        this.place = place;
+        this.starts = starts;
         this.prober = prober;
-        SimulatedNode node = process.node();
         role =
                 new CanaryRole(
-                        node.id(),
-                        node.starts(),
-                        CanaryTiming.DEFAULT,
-                        node.cluster().network()::send,
-                        process.clockNanos());
+                        place.node(), starts, CanaryTiming.DEFAULT, send, process.clockNanos());
     }
 
-    void start() {
-        SimulatedNode node = process.node();
-        know(node.known().nodes());
-        if (node.place().has(NodeRole.ROUTER)) {
-            role.open(new CanaryMessage.Entrance(node.name(), "secret " + node.starts()), true);
+    void start(List<ClusterNode> nodes) {
+        know(nodes);
+        if (place.has(NodeRole.ROUTER)) {
+            role.open(new CanaryMessage.Entrance(place.name(), "secret " + starts), true);
         }
         tick();
     }
@@ -79,8 +88,8 @@ public final class CanaryProcess {
     private void probe(NodeId target) {
         long startNanos = process.clockNanos();
         prober.probe(
-                process.node(),
-                process.node().cluster().node(target),
+                place.node(),
+                target,
                 problem ->
                         process.run(() -> {
                             long endNanos = process.clockNanos();

@@ -49,7 +49,7 @@ import java.util.function.Consumer;
  * router, put together as the server does it. What it has planned is not done any more once it has
  * ended, and waits while it is paused.
  */
-final class NodeProcess implements ArchiveHost {
+final class NodeProcess implements ArchiveHost, CanaryProcess.Host {
     /** What comes within this time goes into the same batch as what waited. */
     private static final long PLANTED_BATCH_NANOS = 20_000_000;
 
@@ -131,7 +131,16 @@ final class NodeProcess implements ArchiveHost {
                         .map(given -> new ArchiveProcess(this, given, spool.orElseThrow()));
         this.admin = new AdminProcess(this);
         this.router = new RouterProcess(this);
-        this.canary = node.cluster().prober().map(prober -> new CanaryProcess(this, prober));
+        this.canary =
+                node.cluster()
+                        .prober()
+                        .map(prober ->
+                                new CanaryProcess(
+                                        this,
+                                        node.place(),
+                                        node.starts(),
+                                        node.cluster().network()::send,
+                                        prober));
     }
 
     private static List<NodeId> ids(NodeList nodes) {
@@ -254,7 +263,7 @@ final class NodeProcess implements ArchiveHost {
         spool.ifPresent(SpoolProcess::start);
         admin.start();
         router.start();
-        canary.ifPresent(CanaryProcess::start);
+        canary.ifPresent(role -> role.start(node.known().nodes()));
         deliverLate(node.forgotten().lateRequests());
     }
 
@@ -475,7 +484,8 @@ final class NodeProcess implements ArchiveHost {
     }
 
     /** Runs the action now, or once this process goes on; not at all if it has ended. */
-    void run(Runnable action) {
+    @Override
+    public void run(Runnable action) {
         if (!alive) {
             return;
         }
