@@ -93,7 +93,12 @@ class GrowAndShrinkTest {
         for (SimulatedNode node : founders) {
             busy.administer(new AdminRequest.DrainNode(node.name(), true));
             busy.writeUntil(node.name() + " has no replica", () -> node.replicas().isEmpty());
-            busy.administer(new AdminRequest.RemoveNode(node.name()));
+            // Auto-admin's records may name the node a little longer than it has replicas.
+            busy.writeUntil(
+                    node.name() + " is removed",
+                    () ->
+                            busy.administer(new AdminRequest.RemoveNode(node.name()))
+                                    instanceof AdminResponse.Nodes);
             busy.writeUntil(node.name() + " has left", () -> !busy.cluster.nodes().contains(node));
         }
         busy.writeEachItemByEachRouter();

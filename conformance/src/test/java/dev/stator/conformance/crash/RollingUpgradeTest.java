@@ -113,11 +113,14 @@ class RollingUpgradeTest {
         assertThat(writers.lastFailure()).isEmpty();
     }
 
-    /** The check must cope with nodes of both versions. Their latency is not this test's matter. */
+    /**
+     * The check must cope with nodes of both versions, and find no cause to stop. It may say to
+     * wait: below level 9, a replica that is being written can be reported as behind its leader.
+     */
     private static void checkUpgrade(ThreeProcesses cluster, Path directory) {
         String state = "--state=" + directory.resolve("upgrade-check.json");
-        assertThat(cluster.tool("admin", "upgrade-check", "--wait=60", "--accept", state))
-                .startsWith("go: ");
+        assertThat(cluster.tool("admin", "upgrade-check", "--accept", state))
+                .containsPattern("^(go: |wait: the cluster cannot spare a node now)");
     }
 
     @Test
@@ -141,7 +144,7 @@ class RollingUpgradeTest {
                 replace(cluster, writers, List.of("alpha", "beta"), held);
                 checkUpgrade(cluster, directory);
                 replace(cluster, writers, List.of("gamma"), held);
-                assertThat(cluster.tool("admin", "health")).startsWith("unknown");
+                assertThat(cluster.tool("admin", "health")).contains("below feature level 9");
 
                 replace(cluster, writers, ThreeProcesses.NAMES, old);
                 replace(cluster, writers, ThreeProcesses.NAMES, cluster::start);
