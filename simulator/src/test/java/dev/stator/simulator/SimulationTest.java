@@ -124,7 +124,7 @@ class SimulationTest {
     @Test
     void faultsThatAreLeftOutLeaveTheEarlierOnesAsTheyWere() {
         RunOptions few = RunOptions.DEFAULT.withFaults(List.of(Fault.CRASH)).withStrikes(2);
-        Verdict verdict = run(3, few);
+        Verdict verdict = run(4, few);
         passes(verdict);
         assertThat(verdict.extent().strikes()).isEqualTo(2);
     }
