@@ -136,6 +136,7 @@ public final class EmbeddedCluster implements RunningServer {
                                             this::addMetrics))
                             : Optional.empty();
             routers.awaitReadiness();
+            nodes.awaitLevel();
             health.start();
             seed(config, routers);
             handler.seeded();

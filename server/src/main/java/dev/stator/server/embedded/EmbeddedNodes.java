@@ -55,6 +55,7 @@ final class EmbeddedNodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNodes.class);
 
     private static final long LOOK_FOR_ROOM_MILLIS = 500;
+    private static final long RAISE_LEVEL_SECONDS = 10;
 
     /**
      * The resources that the nodes share.
@@ -85,6 +86,16 @@ final class EmbeddedNodes implements AutoCloseable {
 
     private final List<Thread> restarts = new ArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final CountDownLatch levelRaised = new CountDownLatch(1);
+    private final ClusterNews news =
+            new ClusterNews() {
+                @Override
+                public void levelInForce(int level) {
+                    if (level == FeatureLevel.HIGHEST) {
+                        levelRaised.countDown();
+                    }
+                }
+            };
     private int stoppedForGood;
 
     /**
@@ -130,6 +141,16 @@ final class EmbeddedNodes implements AutoCloseable {
         }
         nodes.forEach(shared.transport()::add);
         nodes.forEach(NodeRuntime::start);
+    }
+
+    /**
+     * Waits until the system group has stored the newest feature level, so that the first request
+     * finds every feature. A cluster that cannot write starts all the same.
+     */
+    void awaitLevel() throws InterruptedException {
+        if (!levelRaised.await(RAISE_LEVEL_SECONDS, TimeUnit.SECONDS)) {
+            LOG.warn("feature level {} is not in force yet", FeatureLevel.HIGHEST);
+        }
     }
 
     /**
@@ -182,7 +203,7 @@ final class EmbeddedNodes implements AutoCloseable {
                         Timing.DEFAULT,
                         shared.caches(),
                         Optional.of(shared.indexes()),
-                        ClusterNews.NONE,
+                        news,
                         shared.memory(),
                         shared.scrub(),
                         Optional.of(shared.archive().accessOf(genesis.clusterId())),
