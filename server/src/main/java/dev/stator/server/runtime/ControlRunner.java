@@ -46,6 +46,9 @@ public final class ControlRunner implements EventLoop.Owner {
     private final GroupChanges changes;
     private final Optional<JobRunner> jobs;
 
+    /** Zero where auto-admin has run since it was computed. Most batches only serve MemDS. */
+    private long tickNanos;
+
     public ControlRunner(
             NodePlan plan,
             Transport transport,
@@ -223,20 +226,22 @@ public final class ControlRunner implements EventLoop.Owner {
 
     public void deliverToAdmin(Envelope envelope, int wireBytes) {
         loop.offer(
-                () -> admin.receive(envelope, loop.nowNanos(), System.currentTimeMillis()),
+                () -> runningAdmin().receive(envelope, loop.nowNanos(), System.currentTimeMillis()),
                 wireBytes,
                 incomingBytesMax);
     }
 
     /** Another node of this process does not run. */
     public void stopped(NodeId node) {
-        loop.execute(() -> admin.stopped(node, loop.nowNanos(), System.currentTimeMillis()));
+        loop.execute(
+                () -> runningAdmin().stopped(node, loop.nowNanos(), System.currentTimeMillis()));
     }
 
     public void systemLeadership(boolean leads, long ballotRound) {
         loop.execute(() ->
-                admin.systemLeadership(
-                        ballotRound, leads, loop.nowNanos(), System.currentTimeMillis()));
+                runningAdmin()
+                        .systemLeadership(
+                                ballotRound, leads, loop.nowNanos(), System.currentTimeMillis()));
     }
 
     @Override
@@ -245,14 +250,19 @@ public final class ControlRunner implements EventLoop.Owner {
     @Override
     public void onTick(long nowNanos) {
         memDs.tick(nowNanos);
-        admin.tick(nowNanos, System.currentTimeMillis());
+        runningAdmin().tick(nowNanos, System.currentTimeMillis());
     }
 
     @Override
     public long tickNanos() {
-        if (!admin.isLeading()) {
-            return IDLE_TICK_NANOS;
+        if (tickNanos == 0 && admin.isLeading()) {
+            tickNanos = admin.isQuiet() ? QUIET_TICK_NANOS : TICK_NANOS;
         }
-        return admin.isQuiet() ? QUIET_TICK_NANOS : TICK_NANOS;
+        return tickNanos == 0 ? IDLE_TICK_NANOS : tickNanos;
+    }
+
+    private AutoAdmin runningAdmin() {
+        tickNanos = 0;
+        return admin;
     }
 }
