@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.core.admission.WaitingRequests;
 import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.Operation;
@@ -39,6 +40,7 @@ final class Exchange extends MeasuredRequest {
     private final AtomicBoolean answered = new AtomicBoolean();
     private @Nullable Response response;
     private @Nullable Operation operation;
+    private WaitingRequests<HttpConnection>.@Nullable Turn turn;
 
     Exchange(HttpConnection connection, HttpRequest request, Times times) {
         this.connection = connection;
@@ -110,6 +112,20 @@ final class Exchange extends MeasuredRequest {
 
     Reservation reservation() {
         return reservation;
+    }
+
+    /** The request is begun in this turn of its account. */
+    void begunIn(WaitingRequests<HttpConnection>.Turn taken) {
+        turn = taken;
+    }
+
+    /** Whether it has an answer, or its client has gone. */
+    boolean isOver() {
+        return answered.get();
+    }
+
+    long receivedAtNanos() {
+        return receivedAtNanos;
     }
 
     long deadlineNanos() {
@@ -209,5 +225,8 @@ final class Exchange extends MeasuredRequest {
 
     void setResponse(Response response) {
         this.response = isHead ? response.withoutBody() : response;
+        if (turn != null) {
+            loop().turns().end(turn);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.core.admission.WaitingRequests;
 import dev.stator.core.metering.RequestOutcome;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.routing.Overload;
@@ -26,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +45,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final byte[] CONTINUE = ResponseHead.ascii("HTTP/1.1 100 Continue\r\n\r\n");
-
-    /** A body of this length is not even kept where its request would be refused for the load. */
-    private static final int LONG_BODY_BYTES = 16 << 10;
 
     /** The client has had the time to read the last answer of a connection that is idle so long. */
     private static final long UNUSED_NANOS = Duration.ofSeconds(1).toNanos();
@@ -71,6 +70,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** A part is being looked at, and the next one must wait for that. */
     private boolean taking;
+
+    /** The request in the assembly, while it waits for its turn. Further parts wait with it. */
+    private @Nullable Exchange awaitingTurn;
 
     /** The client waits to be told to send the body, and earlier requests are answered first. */
     private boolean continueWanted;
@@ -151,6 +153,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (state == State.OPEN && message instanceof HttpObject part) {
             waiting.add(part);
             takeParts();
+            if (awaitingTurn != null) {
+                updateReading();
+            }
         } else {
             ReferenceCountUtil.release(message);
         }
@@ -158,7 +163,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Takes the parts that are there, one after the other, until they make it stop reading. */
     private void takeParts() {
-        while (reading && !taking && !waiting.isEmpty()) {
+        while (reading && !taking && awaitingTurn == null && !waiting.isEmpty()) {
             HttpObject part = waiting.remove();
             taking = true;
             try {
@@ -195,7 +200,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void onHead(HttpRequest request) {
-        if (HttpUtil.getContentLength(request, 0L) >= LONG_BODY_BYTES
+        // A long body is not even kept where its request would be refused for the load.
+        if (HttpUtil.getContentLength(request, 0L) >= WaitingRequests.LONG_BYTES
                 && server.frontDoor().refuses(request, sender, loop)) {
             assembly.drop(Overload.ROUTER);
         }
@@ -213,6 +219,41 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (!exchange.keepAlive()) {
             state = State.LAST;
         }
+        if (assembly.refusal() == null && loop.turns().areTaken()) {
+            awaitingTurn = exchange;
+            loop.turns().await(this, assembly.body().length(), exchange.receivedAtNanos());
+        } else {
+            begin(exchange, request);
+        }
+    }
+
+    /** Begins or refuses the request that has waited, and goes on with the parts behind it. */
+    void takeTurn(WaitingRequests<HttpConnection>.Turn turn) {
+        Exchange exchange = awaitingTurn;
+        HttpRequest request = assembly.head();
+        try {
+            if (exchange == null || request == null || exchange.isOver()) {
+                turn.end();
+                assembly.clear();
+            } else {
+                exchange.begunIn(turn);
+                if (turn.isRefused()) {
+                    assembly.drop(Overload.ROUTER);
+                }
+                begin(exchange, request);
+            }
+            awaitingTurn = null;
+            updateReading();
+            takeParts();
+            if (inputEnded) {
+                endInput();
+            }
+        } catch (RuntimeException bug) {
+            fail(bug);
+        }
+    }
+
+    private void begin(Exchange exchange, HttpRequest request) {
         try {
             Overload refusal = assembly.refusal();
             if (refusal == null) {
@@ -223,6 +264,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         } finally {
             assembly.clear();
         }
+        loop.turns().see(sender, exchange.receivedAtNanos());
         updateReading();
     }
 
@@ -266,7 +308,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void updateReading() {
         boolean room =
                 pending.size() < server.config().limits().pipelined() && channel.isWritable();
-        boolean read = state != State.OPEN || room;
+        boolean isBackedUp = awaitingTurn != null && !waiting.isEmpty();
+        boolean read = state != State.OPEN || (room && !isBackedUp);
         if (!gone && reading != read) {
             reading = read;
             takeParts();
@@ -381,7 +424,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     void closeWhenDone() {
         if (state == State.OPEN) {
             state = State.LAST;
-            assembly.clear();
+            if (awaitingTurn == null) {
+                assembly.clear();
+            }
             finishIfDone();
             updateReading();
         }
@@ -414,13 +459,24 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             if (state == State.LINGERING) {
                 close();
             }
-            closeWhenDone();
+            endInput();
         }
         ctx.fireUserEventTriggered(event);
     }
 
+    /** Requests that were read behind one that waits for its turn are still answered. */
+    private void endInput() {
+        if (awaitingTurn == null) {
+            closeWhenDone();
+        }
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        fail(cause);
+    }
+
+    private void fail(Throwable cause) {
         boolean notTls =
                 cause instanceof DecoderException && cause.getCause() instanceof SSLException;
         if (cause instanceof IOException || notTls) {
@@ -450,7 +506,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         failOverdue(nowNanos);
         if (assembly.head() != null) {
-            if (isOver(headSinceNanos, timeouts.body(), nowNanos)) {
+            if (awaitingTurn == null && isOver(headSinceNanos, timeouts.body(), nowNanos)) {
                 refuse(HttpResponseStatus.REQUEST_TIMEOUT);
             }
         } else if (pending.isEmpty() && isOver(idleSinceNanos, timeouts.idle(), nowNanos)) {

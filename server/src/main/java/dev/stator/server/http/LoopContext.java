@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class LoopContext {
     private final int index;
     private final EventLoop eventLoop;
+    private final AccountTurns turns;
     private final HttpDate date = new HttpDate();
     private final ResponseHead head = new ResponseHead();
     private final RequestMeter meter = new RequestMeter();
@@ -36,6 +37,7 @@ final class LoopContext {
     LoopContext(int index, EventLoop eventLoop) {
         this.index = index;
         this.eventLoop = eventLoop;
+        this.turns = new AccountTurns(eventLoop);
     }
 
     int index() {
@@ -44,6 +46,10 @@ final class LoopContext {
 
     EventLoop eventLoop() {
         return eventLoop;
+    }
+
+    AccountTurns turns() {
+        return turns;
     }
 
     HttpDate date() {

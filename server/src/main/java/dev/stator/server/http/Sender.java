@@ -71,6 +71,10 @@ final class Sender {
         }
     }
 
+    boolean isVerified() {
+        return isVerified;
+    }
+
     long account() {
         return account;
     }

@@ -1,0 +1,111 @@
+package dev.stator.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.server.auth.SigV4Verifier;
+import dev.stator.server.http.RawClient.Response;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Connections of one event loop that two accounts use. */
+@ExtendWith(LeakCheck.class)
+class AccountTurnsTest {
+    private static final int FLOOD = 16;
+    private static final String LONG_BODY = "{" + " ".repeat(1 << 20) + "}";
+
+    private final Queue<ApiCall> held = new ConcurrentLinkedQueue<>();
+    private final List<RawClient> clients = new ArrayList<>();
+    private HttpServer server;
+    private RawClient small;
+
+    /** Requests without a name are not answered. */
+    private void handle(ApiCall call) {
+        if (((ListTablesRequest) call.request()).exclusiveStartTableName().isPresent()) {
+            Servers.ECHO.handle(call);
+        } else {
+            held.add(call);
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        var limits = new HttpServerConfig.Limits(100, 2 << 20, 4_096, 2_048, 4, 100 << 20);
+        var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
+        server = HttpServer.start(config, SigV4Verifier.permissive(), this::handle);
+        small = connect();
+        small.exchange(ofAccount(1, RawClient.listTables("one")));
+        small.exchange(ofAccount(2, RawClient.listTables("two")));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (RawClient client : clients) {
+            client.close();
+        }
+        await().until(() -> {
+            held.forEach(Servers.ECHO::handle);
+            return server.openConnections() == 0;
+        });
+        server.close();
+        assertThat(server.bufferedBytes()).isZero();
+    }
+
+    private RawClient connect() throws IOException {
+        clients.add(new RawClient(server));
+        return clients.getLast();
+    }
+
+    private static String ofAccount(int number, String request) {
+        return request.replace("Credential=key/", "Credential=%012d/".formatted(number));
+    }
+
+    @Test
+    void aRequestPassesTheLongOnesThatAnotherAccountSentBefore() throws IOException {
+        String request = ofAccount(1, RawClient.post("ListTables", LONG_BODY.length())) + LONG_BODY;
+        long beganNanos = System.nanoTime();
+        for (int i = 0; i < FLOOD; i++) {
+            connect().send(request);
+        }
+        await().until(() -> held.size() >= 2);
+
+        assertThat(small.exchange(ofAccount(2, RawClient.listTables("mine"))).status())
+                .isEqualTo(200);
+        // Two of them fill the window, and leave it after a second.
+        int begun = held.size();
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
+        assertThat(begun).isLessThanOrEqualTo(2 * (int) (seconds + 1));
+    }
+
+    @Test
+    void pipelinedRequestsAreAnsweredInOrder() throws IOException {
+        List<String> names = IntStream.range(0, 50).mapToObj(i -> "table" + i).toList();
+        small.send(
+                IntStream.range(0, names.size())
+                        .mapToObj(i -> ofAccount(i % 2, RawClient.listTables(names.get(i))))
+                        .collect(Collectors.joining()));
+
+        assertThat(small.read(names.size()))
+                .extracting(Response::text)
+                .isEqualTo(names.stream().map("{\"TableNames\":[\"%s\"]}"::formatted).toList());
+    }
+
+    @Test
+    void aClientThatHasClosedItsSideGetsItsAnswers() throws IOException {
+        small.send(RawClient.listTables("one") + RawClient.listTables("two")).shutdownOutput();
+
+        assertThat(small.read(2)).extracting(Response::status).containsExactly(200, 200);
+        assertThat(small.isClosed()).isTrue();
+    }
+}
