@@ -79,7 +79,7 @@
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <!-- Much code runs for a short time: compiling it well would take more of the processors than the tests do. -->
     <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
-    <!-- The whole ./build runs the tests of simulator and spec in a Maven process of their own. -->
+    <!-- The whole ./build runs the tests that only compute in Maven processes of their own. -->
     <computing.skip>false</computing.skip>
   </properties>
 

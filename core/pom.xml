@@ -13,6 +13,8 @@
 
   <properties>
     <forkCount>2</forkCount> <!-- Two classes of tests at a time. -->
+    <jvm>${project.basedir}/../bin/java-when-idle</jvm>
+    <skipTests>${computing.skip}</skipTests>
   </properties>
 
   <dependencies>

@@ -11,6 +11,11 @@
   <name>Stator model</name>
   <description>Attribute values, keys, items, expressions, table schema, capacity arithmetic, API errors.</description>
 
+  <properties>
+    <jvm>${project.basedir}/../bin/java-when-idle</jvm>
+    <skipTests>${computing.skip}</skipTests>
+  </properties>
+
   <dependencies>
   </dependencies>
 </project>
