@@ -77,7 +77,10 @@ final class Progress {
 
     private boolean wasLookedAt;
 
-    /** What a member that catches up had when that was last looked at, and since when. */
+    /**
+     * What a member that catches up had when that was last looked at, and since when. The LSN is
+     * NONE from the start of a snapshot to the next look, because the snapshot may end before that.
+     */
     private long caughtUpLsn;
 
     private long caughtUpAtNanos;
@@ -241,6 +244,7 @@ final class Progress {
         snapshotUnderWay = true;
         snapshotLsn = Math.max(lsn, cutLsn);
         resumeLsn = snapshotLsn;
+        caughtUpLsn = NONE;
     }
 
     /**

@@ -110,6 +110,19 @@ class LogRetentionTest extends OneMember {
         assertThat(member.group.baseLsn()).isEqualTo(member.group.lastLsn());
     }
 
+    /** No time was noted for such a snapshot, so the wait depended on what the clock shows. */
+    @Test
+    void theWaitIsAsLongAfterASnapshotThatEndsBeforeTheNextTick() {
+        write(RETAINED);
+        member.group.snapshotBegins(C, member.group.baseLsn());
+        member.group.snapshotEnds(C);
+        write(2 * RETAINED);
+        assertThat(member.group.baseLsn()).isLessThan(member.group.lastLsn());
+        now += TIMING.stallNanos();
+        member.group.onTick(now, true);
+        assertThat(member.group.baseLsn()).isEqualTo(member.group.lastLsn());
+    }
+
     /** Two stores must have what is cut. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
