@@ -130,6 +130,7 @@ class RollingUpgradeTest {
                         Objects.requireNonNull(getClass().getResource("/released/1df0cc7d.jar"))
                                 .toURI());
         ThreeProcesses cluster = new ThreeProcesses(directory);
+        cluster.allowCanaries();
         Start old = name -> cluster.startReleased(name, released);
         Start held = name -> cluster.startWith(name, "featureLevel: 8");
         try {

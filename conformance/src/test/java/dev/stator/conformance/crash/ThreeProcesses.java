@@ -36,6 +36,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
 /**
  * A cluster of three processes on three loopback addresses, each started by {@code stator node}
  * from one configuration file; more may join. The first letter of a node's name is its zone.
+ *
+ * <p>The nodes run no canaries unless a test asks. Their table would appear after a minute, and so
+ * in the middle of a test on a slow machine only.
  */
 final class ThreeProcesses {
     static final List<String> NAMES = List.of("alpha", "beta", "gamma");
@@ -60,6 +63,7 @@ final class ThreeProcesses {
     private final Map<String, String> entries = new LinkedHashMap<>();
 
     private final List<String> javaOptions;
+    private String settings = "canaries: false\n";
 
     ThreeProcesses(Path directory, String... javaOptions) throws IOException {
         this.javaOptions = Stream.concat(Stream.of("-Xmx512m"), Stream.of(javaOptions)).toList();
@@ -71,6 +75,11 @@ final class ThreeProcesses {
                 Files.writeString(
                         directory.resolve("cluster.yaml"),
                         "nodes:\n" + String.join("", entries.values()));
+    }
+
+    /** Leaves the canaries on, in the nodes that start from now on. */
+    void allowCanaries() {
+        settings = "";
     }
 
     private void add(String name) throws IOException {
@@ -93,9 +102,8 @@ final class ThreeProcesses {
     /** Starts one node more, which knows only one member. */
     void join(String name, String member) throws IOException {
         add(name);
-        Path own = directory.resolve(name + ".yaml");
-        Files.writeString(own, "nodes:\n" + entries.get(name) + entries.get(member));
-        start(name, program(), own, "--join");
+        String nodes = "nodes:\n" + entries.get(name) + entries.get(member);
+        start(name, program(), ownFile(name, nodes), "--join");
     }
 
     /** The processes must know each other's ports before they start. */
@@ -107,13 +115,16 @@ final class ThreeProcesses {
     }
 
     void start(String name) throws IOException {
-        start(name, program(), config);
+        startWith(name, "");
     }
 
     /** Starts a node whose configuration file has this line, too. */
     void startWith(String name, String line) throws IOException {
-        Path own = directory.resolve(name + ".yaml");
-        start(name, program(), Files.writeString(own, line + "\n" + Files.readString(config)));
+        start(name, program(), ownFile(name, line + "\n" + Files.readString(config)));
+    }
+
+    private Path ownFile(String name, String text) throws IOException {
+        return Files.writeString(directory.resolve(name + ".yaml"), settings + text);
     }
 
     /** Starts a node of another version: its classes are in the archive. */
@@ -128,7 +139,8 @@ final class ThreeProcesses {
      */
     URI startWithNewDisk(String name) throws IOException {
         int port = freePort("127.0.0.1");
-        start(name, program(), config, "--disk-replaced", "--metrics-port", Integer.toString(port));
+        Path own = ownFile(name, Files.readString(config));
+        start(name, program(), own, "--disk-replaced", "--metrics-port", Integer.toString(port));
         return URI.create("http://127.0.0.1:" + port + "/metrics");
     }
 

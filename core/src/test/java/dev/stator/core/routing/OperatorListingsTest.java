@@ -25,6 +25,7 @@ import dev.stator.core.wire.ReplicaReport.Content;
 import dev.stator.core.wire.ReplicaReport.Leading;
 import dev.stator.core.wire.ReplicaReport.MemberLag;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -71,6 +72,7 @@ class OperatorListingsTest {
     private final Map<String, List<AdminResponse>> answers = new HashMap<>();
 
     private boolean hasQuorum = true;
+    private String table = "songs";
     private long nowNanos;
 
     private void says(String node, AdminResponse... inTurn) {
@@ -134,7 +136,7 @@ class OperatorListingsTest {
                         .toList();
         return Optional.of(
                 new AdminResponse.Groups(
-                        List.of(new GroupReport(GROUP.value(), "songs", "a", members)), false));
+                        List.of(new GroupReport(GROUP.value(), table, "a", members)), false));
     }
 
     private Object run(ApiRequest request) {
@@ -208,6 +210,14 @@ class OperatorListingsTest {
     void aMemberThatDoesNotAnswerIsAwayAndNotWithoutLag() {
         says("c");
         assertThat(group()).isEqualTo("a: OK 0, OK 0, AWAY 1");
+    }
+
+    @Test
+    void aGroupOfTheCanariesIsListedOnlyWhileItIsFlawed() {
+        table = CanaryAccount.TABLE_IN_LISTS;
+        assertThat(((GroupsResponse) run(new ListGroupsRequest(0, 10))).groups()).isEmpty();
+        says("c", follows(Content.INCOMPLETE, BALLOT));
+        assertThat(group()).isEqualTo("a: OK 0, OK 0, INCOMPLETE 1");
     }
 
     @Test

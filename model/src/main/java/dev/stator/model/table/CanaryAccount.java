@@ -5,6 +5,9 @@ public final class CanaryAccount {
     /** Not the form of an account's number, so that no client can have it. */
     public static final String ID = "canary";
 
+    /** What lists of groups call the table. No table of a client can have this name. */
+    public static final String TABLE_IN_LISTS = "(canaries)";
+
     private CanaryAccount() {}
 
     public static boolean owns(TableDescriptor table) {

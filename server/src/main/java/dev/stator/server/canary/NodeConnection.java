@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.stator.core.wire.CanaryMessage.Entrance;
 import dev.stator.interchange.canary.Connection;
 import dev.stator.server.auth.CanaryKey;
+import dev.stator.server.config.Endpoint;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
@@ -74,15 +74,17 @@ final class NodeConnection implements Connection, AutoCloseable {
     }
 
     private Socket connect() throws IOException {
+        // A URI has no host where the name has an underscore, as those of containers may.
+        Endpoint endpoint = Endpoint.parse(url.getRawAuthority());
         Socket plain = new Socket(Proxy.NO_PROXY);
         socket = plain;
         plain.setTcpNoDelay(true);
         plain.setSoTimeout(TIMEOUT_MILLIS);
-        plain.connect(new InetSocketAddress(url.getHost(), url.getPort()), TIMEOUT_MILLIS);
+        plain.connect(endpoint.resolve(), TIMEOUT_MILLIS);
         if (url.getScheme().equals("https")) {
             socket =
                     ValidCertificates.SOCKETS.createSocket(
-                            plain, url.getHost(), url.getPort(), true);
+                            plain, endpoint.host(), endpoint.port(), true);
         }
         return socket;
     }

@@ -191,7 +191,7 @@ public final class ConfigFile {
         Optional<Endpoint> metrics = metrics(flags.metricsPort());
         Optional<Integer> featureLevel =
                 top.integer("featureLevel", FeatureLevel.FIRST, FeatureLevel.HIGHEST);
-        boolean hasCanaries = top.bool("canaries").orElse(false);
+        boolean hasCanaries = top.bool("canaries").orElse(true);
         Optional<RpcTlsConfig> rpcTls = top.section("rpcTls").map(this::rpcTls);
         ScrubLimits scrub = scrub();
         ThrottlingMode throttling = throttling();

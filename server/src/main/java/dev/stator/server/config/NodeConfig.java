@@ -61,7 +61,7 @@ public record NodeConfig(
                 BucketSettings.NONE,
                 ThrottlingMode.OFF,
                 AlarmSettings.NONE,
-                false);
+                true);
     }
 
     public NodeConfig withScrub(ScrubLimits limits) {

@@ -3,6 +3,7 @@ package dev.stator.server.monitoring;
 import dev.stator.core.changes.Propagator.Lag;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.NodeRole;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -262,7 +263,7 @@ public final class ProcessMetrics {
                         .forEach((index, lag) ->
                                 lags.computeIfAbsent(index, _ -> new ArrayList<>()).add(lag));
             }
-            node.tables().forEach(table -> name(table, names));
+            node.tables().stream().filter(table -> !CanaryAccount.owns(table)).forEach(table -> name(table, names));
         }
         lags.keySet().retainAll(names.keySet());
         all.metricSnapshot(

@@ -51,7 +51,7 @@ class CanariesTest {
     private void startAll(TlsFiles tls) throws Exception {
         System.setProperty(PRESENCE, "100");
         List<String> names = List.of("a", "b", "c");
-        StringBuilder nodes = new StringBuilder("canaries: true\nnodes:\n");
+        StringBuilder nodes = new StringBuilder("nodes:\n");
         for (String name : names) {
             nodes.append(
                     "  - {name: %s, zone: %s, rpc: \"127.0.0.1:%d\", http: \"127.0.0.1:0\", dataDir: %s}%n"
@@ -130,7 +130,7 @@ class CanariesTest {
                 .untilAsserted(() -> {
                     assertThat(admin("ListGroups", "{}"))
                             .contains("Groups")
-                            .doesNotContain("canary");
+                            .doesNotContain("canar");
                     assertThat(admin("ListPartitions", "{}")).contains("\"Partitions\":[]");
                     assertThat(admin("DescribeAvailability", "{}")).contains("\"Subjects\":[]");
                     assertThat(ApiCalls.call(node, "ListTables", "{}"))

@@ -100,7 +100,7 @@ class OperatorSlipsTest {
         }
 
         NodeConfig config() {
-            StringBuilder text = new StringBuilder("nodes:\n");
+            StringBuilder text = new StringBuilder("canaries: false\nnodes:\n");
             String entry =
                     "  - {name: %s, zone: %s, rpc: \"127.0.0.1:%d\", http: \"127.0.0.1:%d\", dataDir: unused}%n";
             for (String founder : FOUNDERS) {

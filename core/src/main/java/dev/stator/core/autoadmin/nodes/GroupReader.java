@@ -44,12 +44,13 @@ final class GroupReader {
             groups.put(GroupId.SYSTEM, report(GroupId.SYSTEM, "", List.of()));
         }
         for (TableRecord record : context.tables().all()) {
+            String table = CanaryAccount.owns(record.table()) ? CanaryAccount.TABLE_IN_LISTS : record.table().name();
             for (PartitionDescriptor partition : staying(record)) {
                 GroupId group = new GroupId(partition.groupId());
                 boolean isFull = groups.size() > limit;
                 if (group.compareTo(after) > 0
                         && (!isFull || group.compareTo(groups.lastKey()) < 0)) {
-                    groups.put(group, report(group, record.table().name(), Members.of(partition)));
+                    groups.put(group, report(group, table, Members.of(partition)));
                 }
                 if (groups.size() > limit + 1) {
                     groups.pollLastEntry();
@@ -61,12 +62,9 @@ final class GroupReader {
         return new AdminResponse.Groups(more ? page.subList(0, limit) : page, more);
     }
 
-    /**
-     * Returns the partitions of a table and its indexes, without those that are being deleted, and
-     * those of the canaries.
-     */
+    /** Returns the partitions of a table and its indexes, without those that are being deleted. */
     private static List<PartitionDescriptor> staying(TableRecord record) {
-        if (record.status() == TableStatus.DELETING || CanaryAccount.owns(record.table())) {
+        if (record.status() == TableStatus.DELETING) {
             return List.of();
         }
         List<PartitionDescriptor> staying = new ArrayList<>(record.table().partitions());

@@ -7,7 +7,9 @@ import dev.stator.core.operations.context.OperationContext;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.GroupReport;
+import dev.stator.model.table.CanaryAccount;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Member;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,10 +80,17 @@ final class GroupListing {
                 answers -> then.accept(new GroupSurvey(answers)));
     }
 
+    /** The canaries' groups concern an operator only while a further stop could harm them. */
+    private static boolean isListed(Group group) {
+        return !group.table().equals(CanaryAccount.TABLE_IN_LISTS)
+                || group.leader().isEmpty()
+                || group.members().stream().anyMatch(member -> member.state() != State.OK || member.role() != Member.Role.STORAGE);
+    }
+
     private void answer() {
         context.answer(
                 new GroupsResponse(
-                        List.copyOf(judged.values()),
+                        judged.values().stream().filter(GroupListing::isListed).toList(),
                         page.more()
                                 ? OptionalLong.of(page.groups().getLast().group())
                                 : OptionalLong.empty()));
