@@ -4,37 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
-import dev.stator.conformance.clients.Waiters;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
-import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
-import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
-import software.amazon.awssdk.services.dynamodb.model.CreateGlobalSecondaryIndexAction;
-import software.amazon.awssdk.services.dynamodb.model.DescribeStreamRequest;
-import software.amazon.awssdk.services.dynamodb.model.GetRecordsRequest;
-import software.amazon.awssdk.services.dynamodb.model.GetRecordsResponse;
-import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
-import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
-import software.amazon.awssdk.services.dynamodb.model.StreamDescription;
-import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
-import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
-import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /** A table with an index and a stream is split while clients write and a node is killed. */
 class SplitTest {
     private static final KeyedTable TABLE = new KeyedTable("splits", "p");
-    private static final String INDEX = "same";
+    private static final FedTable FED = new FedTable(TABLE);
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int WRITES = 100;
 
@@ -61,8 +43,7 @@ class SplitTest {
             for (String name : ThreeProcesses.NAMES) {
                 cluster.start(name);
             }
-            cluster.createTable(TABLE);
-            addIndexAndStream(client);
+            cluster.onceItServes(FED::create);
             Set<String> acknowledged = write(cluster);
 
             Set<String> stored =
@@ -73,10 +54,10 @@ class SplitTest {
             List<String> sorted = stored.stream().sorted().toList();
             await().atMost(PATIENCE)
                     .ignoreExceptionsInstanceOf(SdkException.class)
-                    .untilAsserted(() -> assertThat(indexed(client)).isEqualTo(sorted));
+                    .untilAsserted(() -> assertThat(FED.indexed(client)).isEqualTo(sorted));
             await().atMost(PATIENCE)
                     .ignoreExceptionsInstanceOf(SdkException.class)
-                    .untilAsserted(() -> assertThat(streamed(cluster, client)).isEqualTo(sorted));
+                    .untilAsserted(() -> assertThat(FED.streamed(cluster, client)).isEqualTo(sorted));
             assertThat(cluster.tool("admin", "partitions", TABLE.name()))
                     .containsPattern("splits/same +\\d+ +\\(first\\) +\\w+");
             assertThat(cluster.tool("admin", "partitions", "other"))
@@ -103,104 +84,5 @@ class SplitTest {
             writers.stop();
         }
         return writers.acknowledged();
-    }
-
-    private static void addIndexAndStream(DynamoDbClient client) {
-        CreateGlobalSecondaryIndexAction index =
-                CreateGlobalSecondaryIndexAction.builder()
-                        .indexName(INDEX)
-                        .keySchema(
-                                KeySchemaElement.builder()
-                                        .attributeName(TABLE.key())
-                                        .keyType("HASH")
-                                        .build())
-                        .projection(projection -> projection.projectionType("ALL"))
-                        .build();
-        update(
-                client,
-                request ->
-                        request.streamSpecification(stream ->
-                                stream.streamEnabled(true)
-                                        .streamViewType(StreamViewType.KEYS_ONLY)));
-        update(
-                client,
-                request ->
-                        request.attributeDefinitions(
-                                        AttributeDefinition.builder()
-                                                .attributeName(TABLE.key())
-                                                .attributeType("S")
-                                                .build())
-                                .globalSecondaryIndexUpdates(
-                                        GlobalSecondaryIndexUpdate.builder()
-                                                .create(index)
-                                                .build()));
-    }
-
-    private static void update(DynamoDbClient client, Consumer<UpdateTableRequest.Builder> change) {
-        client.updateTable(change.andThen(request -> request.tableName(TABLE.name())));
-        Waiters.of(client).waitUntilTableExists(request -> request.tableName(TABLE.name()));
-    }
-
-    private static List<String> indexed(DynamoDbClient client) {
-        return keys(
-                client
-                        .scanPaginator(request -> request.tableName(TABLE.name()).indexName(INDEX))
-                        .items()
-                        .stream());
-    }
-
-    private static List<String> keys(Stream<Map<String, AttributeValue>> items) {
-        return items.flatMap(item -> item.values().stream())
-                .map(AttributeValue::s)
-                .sorted()
-                .toList();
-    }
-
-    private static List<String> streamed(ThreeProcesses cluster, DynamoDbClient client) {
-        String arn =
-                client.describeTable(request -> request.tableName(TABLE.name()))
-                        .table()
-                        .latestStreamArn();
-        List<Map<String, AttributeValue>> keys = new ArrayList<>();
-        try (DynamoDbStreamsClient streams =
-                DynamoDbStreamsClient.builder()
-                        .endpointOverride(cluster.endpoint("beta"))
-                        .region(Region.US_EAST_1)
-                        .credentialsProvider(
-                                client.serviceClientConfiguration().credentialsProvider())
-                        .build()) {
-            String after = null;
-            do {
-                StreamDescription page =
-                        streams.describeStream(
-                                        DescribeStreamRequest.builder()
-                                                .streamArn(arn)
-                                                .exclusiveStartShardId(after)
-                                                .build())
-                                .streamDescription();
-                page.shards().forEach(shard -> read(streams, arn, shard.shardId(), keys));
-                after = page.lastEvaluatedShardId();
-            } while (after != null);
-        }
-        return keys(keys.stream());
-    }
-
-    private static void read(
-            DynamoDbStreamsClient streams,
-            String arn,
-            String shard,
-            List<Map<String, AttributeValue>> keys) {
-        String iterator =
-                streams.getShardIterator(request ->
-                                request.streamArn(arn)
-                                        .shardId(shard)
-                                        .shardIteratorType("TRIM_HORIZON"))
-                        .shardIterator();
-        while (iterator != null) {
-            GetRecordsResponse page =
-                    streams.getRecords(GetRecordsRequest.builder().shardIterator(iterator).build());
-            page.records().forEach(record -> keys.add(record.dynamodb().keys()));
-            iterator = page.records().isEmpty() ? null : page.nextShardIterator();
-        }
     }
 }

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -274,8 +275,12 @@ final class ThreeProcesses {
                         StaticCredentialsProvider.create(AwsBasicCredentials.create("any", "any")));
     }
 
-    /** Creates a table, as soon as the cluster serves. */
     void createTable(KeyedTable table) {
+        onceItServes(table::createAndWait);
+    }
+
+    /** Makes calls through alpha, as soon as the cluster serves. */
+    void onceItServes(Consumer<DynamoDbClient> calls) {
         try (DynamoDbClient client = client("alpha")) {
             await().atMost(START_TIME_MAX)
                     .ignoreExceptionsInstanceOf(SdkException.class)
@@ -283,7 +288,7 @@ final class ThreeProcesses {
                         client.listTables();
                         return true;
                     });
-            table.createAndWait(client);
+            calls.accept(client);
         }
     }
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
+import dev.stator.conformance.crash.RollingRestarts.Start;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URISyntaxException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -64,10 +66,6 @@ class UpgradeTest {
     @AfterAll
     void stop() throws InterruptedException {
         cluster.stop();
-    }
-
-    private interface Start {
-        void start(String name) throws IOException;
     }
 
     private void replaceEach(Writers writers, Start start) throws Exception {
@@ -141,6 +139,18 @@ class UpgradeTest {
         }
     }
 
+    /** Restarts the nodes of the highest level in turn, and returns the keys written meanwhile. */
+    private Set<String> requireTlsWithoutAFailedRequest() throws Exception {
+        RollingRestarts restarts = new RollingRestarts(cluster, TABLE);
+        try {
+            restarts.awaitLevelNine();
+            restarts.restart(ThreeProcesses.NAMES, name -> cluster.startWith(name, TLS));
+            return restarts.finish();
+        } finally {
+            restarts.stop();
+        }
+    }
+
     @Test
     void aClusterOfTheFirstReleaseIsUpgradedAndRolledBackUnderLoad() throws Exception {
         for (String name : ThreeProcesses.NAMES) {
@@ -160,7 +170,6 @@ class UpgradeTest {
 
             replaceEach(writers, name -> cluster.startReleased(name, released));
             replaceEach(writers, name -> cluster.startWith(name, TLS_OR_PLAIN));
-            replaceEach(writers, name -> cluster.startWith(name, TLS));
             await().atMost(PATIENCE)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .until(() -> {
@@ -171,9 +180,14 @@ class UpgradeTest {
                     });
             writers.awaitMore(WRITES, ThreeProcesses.NAMES);
             writers.stop();
-            assertThat(TABLE.storedKeys(client)).containsAll(writers.acknowledged());
+            Set<String> written = new HashSet<>(writers.acknowledged());
+            written.addAll(requireTlsWithoutAFailedRequest());
             await().atMost(PATIENCE)
-                    .until(() -> indexedKeys(client).containsAll(writers.acknowledged()));
+                    .ignoreExceptionsInstanceOf(SdkException.class)
+                    .untilAsserted(() -> {
+                        assertThat(TABLE.storedKeys(client)).containsAll(written);
+                        assertThat(indexedKeys(client)).containsAll(written);
+                    });
             for (String name : ThreeProcesses.NAMES) {
                 assertThat(isSilent(name)).as(name).isTrue();
             }

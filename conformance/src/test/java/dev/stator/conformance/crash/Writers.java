@@ -47,16 +47,18 @@ final class Writers {
     }
 
     Writers(KeyedTable table, ThreeProcesses cluster, int perNode) {
-        this(table, cluster, perNode, cluster::client);
+        this(table, cluster, perNode, "", cluster::client);
     }
 
     /**
+     * @param keyStart keeps the keys apart from those of other writers
      * @param clients makes a client for each writer, from the name of its node
      */
     Writers(
             KeyedTable table,
             ThreeProcesses cluster,
             int perNode,
+            String keyStart,
             Function<String, DynamoDbClient> clients) {
         this.table = table;
         this.cluster = cluster;
@@ -64,7 +66,7 @@ final class Writers {
         for (String node : ThreeProcesses.NAMES) {
             Tally tally = tally(node);
             for (int i = 0; i < perNode; i++) {
-                String writer = node + "-" + i;
+                String writer = keyStart + node + "-" + i;
                 threads.add(
                         Thread.ofPlatform()
                                 .daemon()

@@ -73,6 +73,7 @@ class OperatorListingsTest {
 
     private boolean hasQuorum = true;
     private String table = "songs";
+    private long reportedLag;
     private long nowNanos;
 
     private void says(String node, AdminResponse... inTurn) {
@@ -132,7 +133,7 @@ class OperatorListingsTest {
         }
         List<MemberReport> members =
                 NODES.stream()
-                        .map(each -> new MemberReport(each.name(), Member.Role.STORAGE, 0))
+                        .map(each -> new MemberReport(each.name(), Member.Role.STORAGE, reportedLag))
                         .toList();
         return Optional.of(
                 new AdminResponse.Groups(
@@ -274,6 +275,8 @@ class OperatorListingsTest {
         assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, UNKNOWN 0");
         says("c", follows(Content.WHOLE, Ballot.NONE));
         assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, BEHIND 1");
+        reportedLag = 2;
+        assertThat(group()).isEqualTo("a: UNKNOWN 2, UNKNOWN 2, BEHIND 2");
     }
 
     @Test

@@ -99,6 +99,12 @@ final class UpgradeCheck implements AutoCloseable {
         }
         // The rounds took a while, and the verdict is about the present.
         Health health = requireHealth(first);
+        if (!health.isHealthy()) {
+            // Below level 9 a node knows exactly how its own replicas are, and tells no other.
+            for (CanaryPlan.Target target : plan.targets().subList(1, plan.targets().size())) {
+                requireHealth(target.tables());
+            }
+        }
         notes.add(
                 baseline.exists()
                         ? "compared with the check of %s in %s"

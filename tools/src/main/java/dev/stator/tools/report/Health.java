@@ -27,6 +27,12 @@ public final class Health {
     private static final JsonFactory FACTORY = new JsonFactory();
     private static final int REPLICAS = 3;
 
+    /**
+     * A report of a leader counts the writes on their way as lag. This is a second of the writes at
+     * which a partition is split, so a member with less catches up at once.
+     */
+    private static final int ENTRIES_UNDER_WAY_MAX = 1_000;
+
     /** By the number of replicas that are whole, or may be. */
     private static final List<Kind> SHORTAGES =
             List.of(Kind.NO_WHOLE_REPLICA, Kind.ONE_WHOLE_REPLICA, Kind.TWO_WHOLE_REPLICAS);
@@ -180,19 +186,14 @@ public final class Health {
                     member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
             case "BEHIND", "INCOMPLETE", "MISSING", "DAMAGED", "STOPPED", "AWAY" ->
                     Optional.of(Kind.valueOf(member.state()));
-            case "" -> Optional.of(flawByEarlierVersion(member));
-            default -> Optional.of(Kind.UNKNOWN);
+            case "" -> Optional.of(unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
+            default -> Optional.of(flawByReport(member));
         };
     }
 
-    /**
-     * Such a server tells only what was reported, which can show a flaw but not that there is none.
-     */
-    private Kind flawByEarlierVersion(GroupPage.Replica member) {
-        if (unanswering.contains(member.node())) {
-            return Kind.AWAY;
-        }
-        return member.missingEntries() > 0 ? Kind.BEHIND : Kind.UNKNOWN;
+    /** Below feature level 9 there are only reports, which can show a flaw but not that there is none. */
+    private static Kind flawByReport(GroupPage.Replica member) {
+        return member.missingEntries() > ENTRIES_UNDER_WAY_MAX ? Kind.BEHIND : Kind.UNKNOWN;
     }
 
     private Status status() {

@@ -138,6 +138,16 @@ class HealthTest {
     }
 
     @Test
+    void aReportedLagCountsOnlyIfWritesUnderWayCannotExplainIt() {
+        for (String state : List.of("", "UNKNOWN")) {
+            String group = group(2, "a", state, state, state);
+            assertThat(health(group.replace("Entries':0", "Entries':1000")).isUnhealthy()).isFalse();
+            assertThat(health(group.replace("Entries':0", "Entries':1001")).forPeople())
+                    .contains("node c is behind the leader");
+        }
+    }
+
+    @Test
     void aClusterWithoutMemDsIsNotHealthy() {
         Health health = Health.of(NodePage.of(NODES.replace("true", "false")));
         health.add(GroupPage.of(page(group(2, "a", "OK", "OK", "OK"))));

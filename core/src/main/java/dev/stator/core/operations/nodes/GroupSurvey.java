@@ -110,7 +110,10 @@ final class GroupSurvey {
         return new Group(group, reported.table(), leader.node(), members);
     }
 
-    /** The group has no leader, or one that cannot be asked how its members keep up. */
+    /**
+     * The group has no leader, or one that cannot be asked how its members keep up. The reported
+     * lag decides no state: it includes the writes that were on their way.
+     */
     private Group withoutLeadersWord(GroupReport reported) {
         String leader = leader(reported.group(), reported.leader());
         List<Replica> members = new ArrayList<>();
@@ -119,7 +122,7 @@ final class GroupSurvey {
             if (!leader.isEmpty() && (state == State.OK || state == State.UNKNOWN)) {
                 ReplicaReport own = replicas.get(new Place(reported.group(), member.node()));
                 boolean followsNobody = own != null && own.leaderBallot().equals(Ballot.NONE);
-                state = followsNobody || member.missingEntries() > 0 ? State.BEHIND : State.UNKNOWN;
+                state = followsNobody ? State.BEHIND : State.UNKNOWN;
             }
             members.add(replica(member.node(), member.role(), member.missingEntries(), state));
         }
