@@ -4,6 +4,7 @@ import static dev.stator.server.monitoring.MemberMetrics.perNode;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.ReplicaReport;
+import dev.stator.server.node.NodeRuntime;
 import dev.stator.server.node.NodeStatus;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
@@ -59,6 +60,13 @@ final class HealthMetrics {
                         "Nodes of the cluster that a node does not hear.",
                         nodes,
                         _ -> hearing.names(false).size()));
+        List<String> full = watch.nodes().stream().filter(NodeRuntime::diskIsFull).map(NodeRuntime::name).toList();
+        all.metricSnapshot(
+                perNode(
+                        "stator_disk_full",
+                        "1 while a node refuses writes for lack of disk space.",
+                        nodes,
+                        node -> full.contains(node.name()) ? 1 : 0));
     }
 
     /**

@@ -92,6 +92,7 @@ final class MetricAlarms {
         MetricAlarms alarms = new MetricAlarms(metrics);
         RULES.forEach(alarms::check);
         alarms.checkIncomplete();
+        alarms.checkLeaderless();
         alarms.checkFindings();
         alarms.checkDisks();
         alarms.checkCertificate("stator_rpc_certificate_days_left", "between nodes");
@@ -135,6 +136,16 @@ final class MetricAlarms {
         });
     }
 
+    /** Only leaders count absent members, and the alarm must not end because a second node fails. */
+    private void checkLeaderless() {
+        Map<String, Double> unheard = byNode("stator_nodes_unheard");
+        byNode("stator_replicas_leaderless").forEach((node, count) -> {
+            if (count > 0 && unheard.getOrDefault(node, 0.0) > 0) {
+                add(AlarmKind.REPLICAS_MISSING, node, "replicas without a leader while nodes are not heard: %.0f", count);
+            }
+        });
+    }
+
     private void checkFindings() {
         for (GaugeDataPointSnapshot point : points("stator_scrub_findings")) {
             String word = Objects.requireNonNull(point.getLabels().get("kind"));
@@ -152,16 +163,20 @@ final class MetricAlarms {
 
     private void checkDisks() {
         Map<String, Double> sizes = byNode("stator_disk_size_bytes");
+        Map<String, Double> full = byNode("stator_disk_full");
         byNode("stator_disk_free_bytes")
                 .forEach((node, free) -> {
                     double part = free / sizes.getOrDefault(node, free);
-                    if (part < DISK_LOW_PART) {
+                    // A small disk keeps up to a fifth for what was written.
+                    boolean refuses = full.getOrDefault(node, 0.0) > 0;
+                    if (refuses || part < DISK_LOW_PART) {
                         add(
-                                part < DISK_FULL_PART ? AlarmKind.DISK_FULL : AlarmKind.DISK_LOW,
+                                refuses || part < DISK_FULL_PART ? AlarmKind.DISK_FULL : AlarmKind.DISK_LOW,
                                 node,
-                                "%.1f GiB of the disk are free, which is %.1f %%",
+                                "%.1f GiB of the disk are free, which is %.1f %%%s",
                                 free / BYTES_PER_GIB,
-                                100 * part);
+                                100 * part,
+ refuses ? "; writes are refused" : "");
                     }
                 });
     }

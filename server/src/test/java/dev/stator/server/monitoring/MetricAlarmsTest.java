@@ -18,6 +18,7 @@ class MetricAlarmsTest {
             textBlock =
                     """
                     replicas_leaderless=2                                | NoLeader
+                    replicas_leaderless=2 nodes_unheard=2                | NoLeader ReplicasMissing
                     members_absent=1 replicas_missing=1                  | ReplicasMissing
                     replicas_incomplete=3 log_replicas=2                 | ReplicasMissing
                     replicas_incomplete=3 log_replicas=3                 | ''
@@ -33,6 +34,7 @@ class MetricAlarmsTest {
                     disk_size_bytes=100 disk_free_bytes=20               | ''
                     disk_size_bytes=100 disk_free_bytes=19               | DiskLow
                     disk_size_bytes=100 disk_free_bytes=4                | DiskFull
+                    disk_size_bytes=100 disk_free_bytes=19 disk_full=1   | DiskFull
                     rpc_certificate_days_left=30                         | ''
                     rpc_certificate_days_left=29 tls_certificate_days_left=-1 | CertificateExpires CertificateExpiresSoon
                     """)
