@@ -1,6 +1,5 @@
 package dev.stator.conformance.crash;
 
-
 import dev.stator.conformance.clients.KeyedTable;
 import dev.stator.conformance.clients.Waiters;
 import java.util.ArrayList;
@@ -25,13 +24,25 @@ record FedTable(KeyedTable table) {
     private static final String INDEX = "same";
 
     void create(DynamoDbClient client) {
-        KeySchemaElement key = KeySchemaElement.builder().attributeName(table.key()).keyType("HASH").build();
-        GlobalSecondaryIndex index = GlobalSecondaryIndex.builder().indexName(INDEX).keySchema(key)
-                .projection(projection -> projection.projectionType("ALL")).build();
-        AttributeDefinition type = AttributeDefinition.builder().attributeName(table.key()).attributeType("S").build();
-        client.createTable(request -> request.tableName(table.name()).billingMode("PAY_PER_REQUEST")
-                .keySchema(key).attributeDefinitions(type).globalSecondaryIndexes(index)
-                .streamSpecification(stream -> stream.streamEnabled(true).streamViewType(StreamViewType.KEYS_ONLY)));
+        KeySchemaElement key =
+                KeySchemaElement.builder().attributeName(table.key()).keyType("HASH").build();
+        GlobalSecondaryIndex index =
+                GlobalSecondaryIndex.builder()
+                        .indexName(INDEX)
+                        .keySchema(key)
+                        .projection(projection -> projection.projectionType("ALL"))
+                        .build();
+        AttributeDefinition type =
+                AttributeDefinition.builder().attributeName(table.key()).attributeType("S").build();
+        client.createTable(request ->
+                request.tableName(table.name())
+                        .billingMode("PAY_PER_REQUEST")
+                        .keySchema(key)
+                        .attributeDefinitions(type)
+                        .globalSecondaryIndexes(index)
+                        .streamSpecification(stream ->
+                                stream.streamEnabled(true)
+                                        .streamViewType(StreamViewType.KEYS_ONLY)));
         Waiters.of(client).waitUntilTableExists(request -> request.tableName(table.name()));
     }
 

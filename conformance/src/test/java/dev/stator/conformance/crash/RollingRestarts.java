@@ -128,7 +128,9 @@ final class RollingRestarts {
 
     /** Waits until the cluster is healthy, which none below feature level 9 is known to be. */
     void awaitLevelNine() throws IOException {
-        await("level 9").atMost(PATIENCE).until(() -> cluster.tool("admin", "health").startsWith("healthy"));
+        await("level 9")
+                .atMost(PATIENCE)
+                .until(() -> cluster.tool("admin", "health").startsWith("healthy"));
         awaitWrites();
     }
 

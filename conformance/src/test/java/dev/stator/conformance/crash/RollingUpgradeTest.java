@@ -43,27 +43,37 @@ class RollingUpgradeTest {
         cluster.stop();
     }
 
-    private void replace(RollingRestarts restarts, List<String> names, Start start) throws Exception {
+    private void replace(RollingRestarts restarts, List<String> names, Start start)
+            throws Exception {
         Set<String> written = restarts.restart(names, start);
         awaitFeeds(keys -> {
-            assertThat(written.stream().filter(Predicate.not(Set.copyOf(keys)::contains))).isEmpty();
+            assertThat(written.stream().filter(Predicate.not(Set.copyOf(keys)::contains)))
+                    .isEmpty();
             assertThat(keys).doesNotHaveDuplicates();
         });
     }
 
     private void awaitFeeds(Consumer<List<String>> check) {
         try (DynamoDbClient client = cluster.clientBuilder("beta").build()) {
-            await("the index").atMost(PATIENCE).untilAsserted(() -> check.accept(FED.indexed(client)));
-            await("the stream").atMost(PATIENCE).untilAsserted(() -> check.accept(FED.streamed(cluster, client)));
+            await("the index")
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> check.accept(FED.indexed(client)));
+            await("the stream")
+                    .atMost(PATIENCE)
+                    .untilAsserted(() -> check.accept(FED.streamed(cluster, client)));
         }
     }
 
     /** The check goes through nodes of both versions, while the clients write. */
     private void assertGo() {
-        assertThat(cluster.tool("admin", "upgrade-check", "--accept",
-                        "--wait=" + PATIENCE.toSeconds(),
-                        "--state=" + directory.resolve("upgrade-check.json"),
-                        "--endpoint=" + cluster.endpoint("gamma")))
+        assertThat(
+                        cluster.tool(
+                                "admin",
+                                "upgrade-check",
+                                "--accept",
+                                "--wait=" + PATIENCE.toSeconds(),
+                                "--state=" + directory.resolve("upgrade-check.json"),
+                                "--endpoint=" + cluster.endpoint("gamma")))
                 .startsWith("go: ")
                 .contains("below feature level 9");
     }
@@ -86,7 +96,8 @@ class RollingUpgradeTest {
             assertGo();
             replace(restarts, List.of("gamma"), held);
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.tool("admin", "health")).startsWith("unknown"));
+                    .untilAsserted(() ->
+                            assertThat(cluster.tool("admin", "health")).startsWith("unknown"));
 
             replace(restarts, ThreeProcesses.NAMES, old);
             replace(restarts, ThreeProcesses.NAMES, cluster::start);

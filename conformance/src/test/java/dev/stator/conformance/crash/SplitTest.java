@@ -57,7 +57,8 @@ class SplitTest {
                     .untilAsserted(() -> assertThat(FED.indexed(client)).isEqualTo(sorted));
             await().atMost(PATIENCE)
                     .ignoreExceptionsInstanceOf(SdkException.class)
-                    .untilAsserted(() -> assertThat(FED.streamed(cluster, client)).isEqualTo(sorted));
+                    .untilAsserted(
+                            () -> assertThat(FED.streamed(cluster, client)).isEqualTo(sorted));
             assertThat(cluster.tool("admin", "partitions", TABLE.name()))
                     .containsPattern("splits/same +\\d+ +\\(first\\) +\\w+");
             assertThat(cluster.tool("admin", "partitions", "other"))

@@ -54,10 +54,10 @@ final class Watched {
     }
 
     void add(Probe probe) {
+        hasPassed |= probe.passed();
         if (probe.startNanos() - countsSinceNanos < 0) {
             return;
         }
-        hasPassed |= probe.passed();
         latest.addLast(probe);
         if (latest.size() > PROBES_IN_A_ROW) {
             latest.removeFirst();

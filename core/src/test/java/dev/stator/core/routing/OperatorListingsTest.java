@@ -133,7 +133,8 @@ class OperatorListingsTest {
         }
         List<MemberReport> members =
                 NODES.stream()
-                        .map(each -> new MemberReport(each.name(), Member.Role.STORAGE, reportedLag))
+                        .map(each ->
+                                new MemberReport(each.name(), Member.Role.STORAGE, reportedLag))
                         .toList();
         return Optional.of(
                 new AdminResponse.Groups(

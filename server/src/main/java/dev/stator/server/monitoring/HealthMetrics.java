@@ -60,7 +60,11 @@ final class HealthMetrics {
                         "Nodes of the cluster that a node does not hear.",
                         nodes,
                         _ -> hearing.names(false).size()));
-        List<String> full = watch.nodes().stream().filter(NodeRuntime::diskIsFull).map(NodeRuntime::name).toList();
+        List<String> full =
+                watch.nodes().stream()
+                        .filter(NodeRuntime::diskIsFull)
+                        .map(NodeRuntime::name)
+                        .toList();
         all.metricSnapshot(
                 perNode(
                         "stator_disk_full",

@@ -136,14 +136,21 @@ final class MetricAlarms {
         });
     }
 
-    /** Only leaders count absent members, and the alarm must not end because a second node fails. */
+    /**
+     * Only leaders count absent members, and the alarm must not end because a second node fails.
+     */
     private void checkLeaderless() {
         Map<String, Double> unheard = byNode("stator_nodes_unheard");
-        byNode("stator_replicas_leaderless").forEach((node, count) -> {
-            if (count > 0 && unheard.getOrDefault(node, 0.0) > 0) {
-                add(AlarmKind.REPLICAS_MISSING, node, "replicas without a leader while nodes are not heard: %.0f", count);
-            }
-        });
+        byNode("stator_replicas_leaderless")
+                .forEach((node, count) -> {
+                    if (count > 0 && unheard.getOrDefault(node, 0.0) > 0) {
+                        add(
+                                AlarmKind.REPLICAS_MISSING,
+                                node,
+                                "replicas without a leader while nodes are not heard: %.0f",
+                                count);
+                    }
+                });
     }
 
     private void checkFindings() {
@@ -171,12 +178,14 @@ final class MetricAlarms {
                     boolean refuses = full.getOrDefault(node, 0.0) > 0;
                     if (refuses || part < DISK_LOW_PART) {
                         add(
-                                refuses || part < DISK_FULL_PART ? AlarmKind.DISK_FULL : AlarmKind.DISK_LOW,
+                                refuses || part < DISK_FULL_PART
+                                        ? AlarmKind.DISK_FULL
+                                        : AlarmKind.DISK_LOW,
                                 node,
                                 "%.1f GiB of the disk are free, which is %.1f %%%s",
                                 free / BYTES_PER_GIB,
                                 100 * part,
- refuses ? "; writes are refused" : "");
+                                refuses ? "; writes are refused" : "");
                     }
                 });
     }

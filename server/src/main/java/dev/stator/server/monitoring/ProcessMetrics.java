@@ -263,7 +263,9 @@ public final class ProcessMetrics {
                         .forEach((index, lag) ->
                                 lags.computeIfAbsent(index, _ -> new ArrayList<>()).add(lag));
             }
-            node.tables().stream().filter(table -> !CanaryAccount.owns(table)).forEach(table -> name(table, names));
+            node.tables().stream()
+                    .filter(table -> !CanaryAccount.owns(table))
+                    .forEach(table -> name(table, names));
         }
         lags.keySet().retainAll(names.keySet());
         all.metricSnapshot(

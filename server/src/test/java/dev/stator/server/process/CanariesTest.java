@@ -39,6 +39,9 @@ class CanariesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final String PRESENCE = "stator.canaryPresenceMillis";
 
+    /** So many give HTTP its own threads: on a busy machine the handshakes would hold up node c. */
+    private static final int PROCESSORS = 4;
+
     @TempDir private Path directory;
     private final List<NodeProcess> running = new ArrayList<>();
 
@@ -65,7 +68,8 @@ class CanariesTest {
                 ConfigFile file =
                         ConfigFile.read(Files.writeString(directory.resolve(name + ".yaml"), text));
                 starting.add(
-                        starters.submit(() -> new NodeProcess(file.node(name, NodeFlags.NONE), 1)));
+                        starters.submit(() ->
+                                new NodeProcess(file.node(name, NodeFlags.NONE), PROCESSORS)));
             }
         }
         for (Future<NodeProcess> started : starting) {

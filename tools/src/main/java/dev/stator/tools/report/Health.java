@@ -186,12 +186,17 @@ public final class Health {
                     member.role().equals("ABSENT") ? Optional.of(Kind.ABSENT) : Optional.empty();
             case "BEHIND", "INCOMPLETE", "MISSING", "DAMAGED", "STOPPED", "AWAY" ->
                     Optional.of(Kind.valueOf(member.state()));
-            case "" -> Optional.of(unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
+            case "" ->
+                    Optional.of(
+                            unanswering.contains(member.node()) ? Kind.AWAY : flawByReport(member));
             default -> Optional.of(flawByReport(member));
         };
     }
 
-    /** Below feature level 9 there are only reports, which can show a flaw but not that there is none. */
+    /**
+     * Below feature level 9 there are only reports, which can show a flaw but not that there is
+     * none.
+     */
     private static Kind flawByReport(GroupPage.Replica member) {
         return member.missingEntries() > ENTRIES_UNDER_WAY_MAX ? Kind.BEHIND : Kind.UNKNOWN;
     }

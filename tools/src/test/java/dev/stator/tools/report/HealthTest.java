@@ -141,7 +141,8 @@ class HealthTest {
     void aReportedLagCountsOnlyIfWritesUnderWayCannotExplainIt() {
         for (String state : List.of("", "UNKNOWN")) {
             String group = group(2, "a", state, state, state);
-            assertThat(health(group.replace("Entries':0", "Entries':1000")).isUnhealthy()).isFalse();
+            assertThat(health(group.replace("Entries':0", "Entries':1000")).isUnhealthy())
+                    .isFalse();
             assertThat(health(group.replace("Entries':0", "Entries':1001")).forPeople())
                     .contains("node c is behind the leader");
         }

@@ -44,7 +44,10 @@ final class GroupReader {
             groups.put(GroupId.SYSTEM, report(GroupId.SYSTEM, "", List.of()));
         }
         for (TableRecord record : context.tables().all()) {
-            String table = CanaryAccount.owns(record.table()) ? CanaryAccount.TABLE_IN_LISTS : record.table().name();
+            String table =
+                    CanaryAccount.owns(record.table())
+                            ? CanaryAccount.TABLE_IN_LISTS
+                            : record.table().name();
             for (PartitionDescriptor partition : staying(record)) {
                 GroupId group = new GroupId(partition.groupId());
                 boolean isFull = groups.size() > limit;

@@ -84,7 +84,9 @@ final class GroupListing {
     private static boolean isListed(Group group) {
         return !group.table().equals(CanaryAccount.TABLE_IN_LISTS)
                 || group.leader().isEmpty()
-                || group.members().stream().anyMatch(member -> member.state() != State.OK || member.role() != Member.Role.STORAGE);
+                || group.members().stream()
+                        .anyMatch(member ->
+                                member.state() != State.OK || member.role() != Member.Role.STORAGE);
     }
 
     private void answer() {
