@@ -15,6 +15,7 @@ import dev.stator.core.operations.api.ReturnValue;
 import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.store.StoreBatch;
+import dev.stator.core.wire.Envelope;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
@@ -23,7 +24,6 @@ import dev.stator.model.history.ItemKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Limits;
-import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Guarantees;
@@ -41,7 +41,6 @@ import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,7 +49,7 @@ import java.util.TreeMap;
 abstract class CalmCluster {
     static final long MILLIS = 1_000_000;
     static final long SECOND = 1_000 * MILLIS;
-    private static final String TABLE = "accounts";
+    static final String TABLE = "accounts";
 
     static final UsualConditions USUAL =
             new UsualConditions(
@@ -72,17 +71,11 @@ abstract class CalmCluster {
     final SimulatedCluster cluster;
     final List<String> failures = new ArrayList<>();
 
-    /** For how long groups were served by nobody, each time that it has ended. */
-    final List<Long> gapsNanos = new ArrayList<>();
-
     /** Writes without an answer. */
     int underWay;
 
     /** Of the writes that were answered. */
     long slowestNanos;
-
-    private final Map<NodeId, List<GroupId>> servedBy = new TreeMap<>();
-    private final Map<GroupId, Long> servedAtNanos = new TreeMap<>();
 
     CalmCluster(int nodes) {
         this(nodes, 0);
@@ -111,24 +104,21 @@ abstract class CalmCluster {
                         new Observer());
     }
 
+    /** A shard of the node has done something. */
+    void afterStorageEvent(SimulatedNode node) {}
+
+    /** A role of a node has sent a message. */
+    void onSent(Envelope envelope) {}
+
     private final class Observer implements ClusterObserver {
         @Override
         public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
-            List<GroupId> served =
-                    node.replicas().stream()
-                            .filter(ReplicaStatus::serves)
-                            .map(ReplicaStatus::group)
-                            .toList();
-            for (GroupId before : servedBy.getOrDefault(node.id(), List.of())) {
-                servedAtNanos.put(before, simulation.nowNanos());
-            }
-            for (GroupId group : served) {
-                Long lastNanos = servedAtNanos.put(group, simulation.nowNanos());
-                if (lastNanos != null && lastNanos < simulation.nowNanos()) {
-                    gapsNanos.add(simulation.nowNanos() - lastNanos);
-                }
-            }
-            servedBy.put(node.id(), served);
+            afterStorageEvent(node);
+        }
+
+        @Override
+        public void sent(Envelope envelope) {
+            onSent(envelope);
         }
 
         @Override

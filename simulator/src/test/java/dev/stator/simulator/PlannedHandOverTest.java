@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Latency;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A planned change of leader leaves a group without one for a moment only, and fails no write. */
@@ -20,6 +26,13 @@ class PlannedHandOverTest {
 
     private static final class Busy extends CalmCluster {
         private static final int ITEMS = 100;
+
+    /** For how long groups were served by nobody, each time that it has ended. */
+    final List<Long> gapsNanos = new ArrayList<>();
+
+    private final Map<NodeId, List<GroupId>> servedBy = new TreeMap<>();
+    private final Map<GroupId, Long> servedAtNanos = new TreeMap<>();
+
         private int written;
 
         Busy(int nodes, int partitions) {
@@ -28,6 +41,25 @@ class PlannedHandOverTest {
             writeFor(SECOND, 10 * MILLIS);
             gapsNanos.clear();
             slowestNanos = 0;
+        }
+
+        @Override
+        void afterStorageEvent(SimulatedNode node) {
+            List<GroupId> served =
+                    node.replicas().stream()
+                            .filter(ReplicaStatus::serves)
+                            .map(ReplicaStatus::group)
+                            .toList();
+            for (GroupId before : servedBy.getOrDefault(node.id(), List.of())) {
+                servedAtNanos.put(before, simulation.nowNanos());
+            }
+            for (GroupId group : served) {
+                Long lastNanos = servedAtNanos.put(group, simulation.nowNanos());
+                if (lastNanos != null && lastNanos < simulation.nowNanos()) {
+                    gapsNanos.add(simulation.nowNanos() - lastNanos);
+                }
+            }
+            servedBy.put(node.id(), served);
         }
 
         SimulatedNode node(int index) {

@@ -61,6 +61,7 @@ class PlantedBugTest {
         }
         for (PlantedBug bug :
                 List.of(
+                        PlantedBug.READ_FROM_ANY_REPLICA,
                         PlantedBug.FORGET_ACCEPTED,
                         PlantedBug.VOTE_TWICE,
                         PlantedBug.READ_IN_ONE_ROUND,
@@ -78,7 +79,7 @@ class PlantedBugTest {
         searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(3, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SKIP_FRAME_CHECKSUM, new Search(1, 5, List.of(Fault.CORRUPT)));
         searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(4, 30, List.of(Fault.HUNT)));
-        searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(5, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(6, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(10, 30, List.of(Fault.HUNT)));
         searches.put(
                 PlantedBug.RESTORED_DISK_VOTES,
@@ -127,7 +128,13 @@ class PlantedBugTest {
             assertThat(caught.orElseThrow().violations().getFirst().checker())
                     .isEqualTo(SEEN_AT_PORTS.get(bug));
         }
-        System.out.printf("%s is caught at seed %d%n", bug, caught.orElseThrow().seed());
+        Verdict verdict = caught.orElseThrow();
+        System.out.printf(
+                "%s is caught at seed %d by %s; %s%n",
+                bug,
+                verdict.seed(),
+                verdict.violations().getFirst().checker(),
+                verdict.summary().getLast());
     }
 
     @Test

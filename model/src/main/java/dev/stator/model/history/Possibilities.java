@@ -13,8 +13,35 @@ import java.util.Map;
 final class Possibilities {
     private final BitSet unknown;
     private final LinearizabilityChecker.Effort effort;
-    private final Map<Possibility, List<BitSet>> usedUnknown = new LinkedHashMap<>();
+    private final Map<Possibility, List<Used>> usedUnknown = new LinkedHashMap<>();
     private int size;
+
+    /**
+     * The calls of unknown outcome that have taken effect.
+     *
+     * @param folded their numbers modulo 64, which decide most comparisons
+     */
+    private record Used(BitSet calls, long folded) {
+        static Used of(BitSet calls) {
+            long folded = 0;
+            for (long word : calls.toLongArray()) {
+                folded |= word;
+            }
+            return new Used(calls, folded);
+        }
+
+        boolean isPartOf(Used whole) {
+            if ((folded & ~whole.folded) != 0) {
+                return false;
+            }
+            for (int call = calls.nextSetBit(0); call >= 0; call = calls.nextSetBit(call + 1)) {
+                if (!whole.calls.get(call)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
 
     /**
      * @param unknown the calls whose outcome is unknown
@@ -30,31 +57,23 @@ final class Possibilities {
     boolean add(Possibility possibility) {
         BitSet known = (BitSet) possibility.effective().clone();
         known.andNot(unknown);
-        BitSet used = (BitSet) possibility.effective().clone();
-        used.and(unknown);
-        List<BitSet> others =
+        BitSet calls = (BitSet) possibility.effective().clone();
+        calls.and(unknown);
+        Used used = Used.of(calls);
+        List<Used> others =
                 usedUnknown.computeIfAbsent(
                         new Possibility(possibility.image(), known), _ -> new ArrayList<>(1));
         effort.comparisons += 1 + others.size();
-        for (BitSet other : others) {
-            if (isPartOf(other, used)) {
+        for (Used other : others) {
+            if (other.isPartOf(used)) {
                 return false;
             }
         }
         int before = others.size();
-        others.removeIf(other -> isPartOf(used, other));
+        others.removeIf(used::isPartOf);
         others.add(used);
         size += others.size() - before;
         return true;
-    }
-
-    private static boolean isPartOf(BitSet part, BitSet whole) {
-        if (part.isEmpty()) {
-            return true;
-        }
-        BitSet rest = (BitSet) part.clone();
-        rest.andNot(whole);
-        return rest.isEmpty();
     }
 
     boolean isEmpty() {
@@ -67,10 +86,10 @@ final class Possibilities {
 
     List<Possibility> all() {
         List<Possibility> all = new ArrayList<>(size);
-        usedUnknown.forEach((known, used) -> {
-            for (BitSet calls : used) {
+        usedUnknown.forEach((known, others) -> {
+            for (Used used : others) {
                 BitSet effective = (BitSet) known.effective().clone();
-                effective.or(calls);
+                effective.or(used.calls());
                 all.add(new Possibility(known.image(), effective));
             }
         });
