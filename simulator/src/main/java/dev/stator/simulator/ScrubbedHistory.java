@@ -47,7 +47,7 @@ final class ScrubbedHistory {
     private final Simulation simulation;
     private final Violations violations;
     private final BooleanSupplier mayBeDamaged;
-    private final SimulatedScrub scrub = new SimulatedScrub(this::found);
+    private final SimulatedScrub scrub = new SimulatedScrub(SimulatedScrub.OFTEN, this::found);
     private @Nullable WrongRow wrong;
     private boolean isFound;
 

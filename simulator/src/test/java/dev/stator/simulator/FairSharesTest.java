@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 class FairSharesTest {
     private static final long SEED = Long.getLong("stator.seed", 1);
     private static final int SECONDS = 6;
+    private static final int SLOWDOWN = 100;
     private static final String TABLE = "own";
     private static final int PARTITIONS = 3;
     private static final int KEYS = 24;
@@ -54,7 +55,7 @@ class FairSharesTest {
             super(3, 0, seed);
             cluster.putAtEase();
             createTable(1);
-            model = new CostModel(Set.of(cluster.nodes().getFirst().id()));
+            model = new CostModel(Set.of(cluster.nodes().getFirst().id()), SLOWDOWN);
         }
 
         Tenant add() {

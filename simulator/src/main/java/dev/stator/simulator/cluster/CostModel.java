@@ -15,16 +15,23 @@ import java.util.Set;
  * error of estimation. Replication costs followers nothing here.
  */
 public final class CostModel {
-    /** Processors are so many times slower than real ones, so that few calls keep them busy. */
-    static final int SLOWDOWN = 100;
-
     private final Set<NodeId> nodes;
+    private final int slowdown;
 
     /** Never iterated. */
     private final Map<Long, Long> usedNanos = new HashMap<>();
 
-    public CostModel(Set<NodeId> nodes) {
+    /**
+     * @param slowdown the processors are so many times slower than real ones, so that few calls
+     *     keep them busy
+     */
+    public CostModel(Set<NodeId> nodes, int slowdown) {
         this.nodes = nodes;
+        this.slowdown = slowdown;
+    }
+
+    int slowdown() {
+        return slowdown;
     }
 
     boolean covers(NodeId node) {

@@ -192,7 +192,11 @@ final class ShardProcess implements ShardPort, Uploader.Shard {
                         tickPlanned = false;
                         focus.touchLeases();
                         event(shard::onTick);
-                        Optional.ofNullable(processor).ifPresent(ShardProcessor::onTick);
+                        if (processor != null) {
+                            processor.onTick();
+                            // As in the server, the periods of the load end at ticks.
+                            var _ = shard.clientLoad(process.clockNanos());
+                        }
                     }
                 });
     }

@@ -92,8 +92,8 @@ final class ShardProcessor {
     /** Returns the time that a real processor would take: half of the mean more or less. */
     private long spend(long account, long meanNanos) {
         long nanos = meanNanos / 2 + random.nextLong(meanNanos);
-        dueNanos += nanos * CostModel.SLOWDOWN;
-        model.use(account, nanos * CostModel.SLOWDOWN);
+        dueNanos += nanos * model.slowdown();
+        model.use(account, nanos * model.slowdown());
         return nanos;
     }
 }

@@ -20,12 +20,13 @@ import java.util.function.Supplier;
  */
 public final class SimulatedScrub {
     /** A partition has several ranges, and a history several passes. */
-    private static final ScrubLimits OFTEN = new ScrubLimits(3_000, 64L << 20, 2_000);
+    public static final ScrubLimits OFTEN = new ScrubLimits(3_000, 64L << 20, 2_000);
 
     private static final ScrubLimits NEVER =
             new ScrubLimits(Long.MAX_VALUE / 4, OFTEN.bytesPerSecond(), OFTEN.rangeBytes());
 
     private final List<byte[]> evidence = new ArrayList<>();
+    private final ScrubLimits limits;
     private final Listener listener;
     private boolean rests;
 
@@ -34,7 +35,8 @@ public final class SimulatedScrub {
         void found(GroupId group, ScrubFinding finding);
     }
 
-    public SimulatedScrub(Listener listener) {
+    public SimulatedScrub(ScrubLimits limits, Listener listener) {
+        this.limits = limits;
         this.listener = listener;
     }
 
@@ -62,7 +64,7 @@ public final class SimulatedScrub {
         return new ScrubPort() {
             @Override
             public ScrubLimits limits() {
-                return rests ? NEVER : OFTEN;
+                return rests ? NEVER : limits;
             }
 
             @Override
