@@ -88,6 +88,7 @@ public final class SimulationRun {
     private final Optional<RollingUpgrade> upgrade;
     private final Optional<ScrubbedHistory> scrub;
     private final Optional<ArchivedHistory> archive;
+    private final Optional<ThrottledHistory> throttling;
 
     /** The feature level that the cluster begins at. */
     private final int firstLevel;
@@ -158,6 +159,15 @@ public final class SimulationRun {
                 options.size().map(size -> new LargeCluster(size, cluster, checkers.violations()));
         this.scrub = drawScrub();
         this.archive = drawArchive();
+        this.throttling = drawThrottling();
+    }
+
+    private Optional<ThrottledHistory> drawThrottling() {
+        return ThrottledHistory.isThrottled(seed)
+                        && options.bug() == PlantedBug.NONE
+                        && large.isEmpty()
+                ? Optional.of(new ThrottledHistory(cluster, checkers.throttling()))
+                : Optional.empty();
     }
 
     private Optional<ArchivedHistory> drawArchive() {
@@ -236,12 +246,14 @@ public final class SimulationRun {
         nemesis.start(bulkGroups());
         archive.ifPresent(ArchivedHistory::start);
         upgrade.ifPresent(RollingUpgrade::start);
+        throttling.ifPresent(ThrottledHistory::start);
         simulation.runFor(options.faultSeconds() * SECOND);
 
         simulation.note("faults stop");
         nemesis.stop();
         archive.ifPresent(ArchivedHistory::stopFaults);
         upgrade.ifPresent(RollingUpgrade::finish);
+        throttling.ifPresent(ThrottledHistory::stopFaults);
 
         checkers.progress().calm();
         checkers.expiries().calm();
@@ -256,6 +268,7 @@ public final class SimulationRun {
         }
         upgrade.ifPresent(RollingUpgrade::checkRisen);
         workload.stop();
+        throttling.ifPresent(ThrottledHistory::stopClients);
         cluster.splitUpTo(0); // Those that are under way go on.
 
         simulation.runUntil(workload::isIdle, QUIET_NANOS_MAX);
@@ -334,6 +347,10 @@ public final class SimulationRun {
         }
         FinalReading reading = workload.readEverything();
         simulation.runUntil(reading::done, READING_NANOS_MAX);
+        if (throttling.isPresent() && !reading.done() && !simulation.stopped()) {
+            checkers.violations().add("progress", "the items cannot be read at the end");
+        }
+        throttling.ifPresent(ThrottledHistory::end);
         List<IndexClient> walks = workload.walkIndexes();
         simulation.runUntil(() -> walks.stream().allMatch(IndexClient::done), READING_NANOS_MAX);
         if (!walks.stream().allMatch(IndexClient::done)) {

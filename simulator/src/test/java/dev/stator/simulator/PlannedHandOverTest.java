@@ -27,11 +27,11 @@ class PlannedHandOverTest {
     private static final class Busy extends CalmCluster {
         private static final int ITEMS = 100;
 
-    /** For how long groups were served by nobody, each time that it has ended. */
-    final List<Long> gapsNanos = new ArrayList<>();
+        /** For how long groups were served by nobody, each time that it has ended. */
+        final List<Long> gapsNanos = new ArrayList<>();
 
-    private final Map<NodeId, List<GroupId>> servedBy = new TreeMap<>();
-    private final Map<GroupId, Long> servedAtNanos = new TreeMap<>();
+        private final Map<NodeId, List<GroupId>> servedBy = new TreeMap<>();
+        private final Map<GroupId, Long> servedAtNanos = new TreeMap<>();
 
         private int written;
 

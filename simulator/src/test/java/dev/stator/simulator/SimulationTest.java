@@ -71,6 +71,18 @@ class SimulationTest {
         assertThat(verdict.extent().events().times(RareEvent.SCRUB_HEALED)).isPositive();
     }
 
+    @Test
+    void nothingIsViolatedWhileTablesAndPartitionsThrottle() {
+        Verdict verdict =
+                run(ThrottledHistory.FIRST_SEED + 27, RunOptions.DEFAULT.withFaultSeconds(6));
+        passes(verdict);
+        assertThat(verdict.extent().events().holes())
+                .doesNotContain(
+                        RareEvent.REQUEST_THROTTLED,
+                        RareEvent.PARTITION_THROTTLED,
+                        RareEvent.TRANSACTION_OVER_CAP);
+    }
+
     /** The search begins at a seed that shows this, and goes on where histories have changed. */
     @Test
     void twoDamagedReplicasBesideALostDiskAreRepaired() {
@@ -121,10 +133,11 @@ class SimulationTest {
                 .anyMatch(line -> line.startsWith("requests") && !line.contains("unknown"));
     }
 
+    /** The seed found that a short snapshot slowed writers for as long as a clock was negative. */
     @Test
     void faultsThatAreLeftOutLeaveTheEarlierOnesAsTheyWere() {
         RunOptions few = RunOptions.DEFAULT.withFaults(List.of(Fault.CRASH)).withStrikes(2);
-        Verdict verdict = run(4, few);
+        Verdict verdict = run(3, few);
         passes(verdict);
         assertThat(verdict.extent().strikes()).isEqualTo(2);
     }

@@ -43,6 +43,7 @@ public final class Checkers implements ClusterObserver {
     private final ExpiryOrderChecker expiryOrder;
     private final SerializabilityChecker serializability;
     private final RestoreChecker restores;
+    private final ThrottlingChecker throttling;
     private final CommittedVersions versions;
     private final Simulation simulation;
     private final Guarantees guarantees;
@@ -76,6 +77,7 @@ public final class Checkers implements ClusterObserver {
         this.levels = new LevelChecker(violations);
         this.feeds = new FeedChecker(violations);
         this.progress = new ProgressChecker(simulation, violations);
+        this.throttling = new ThrottlingChecker(simulation, violations);
     }
 
     public Guarantees guarantees() {
@@ -150,6 +152,10 @@ public final class Checkers implements ClusterObserver {
         return restores;
     }
 
+    public ThrottlingChecker throttling() {
+        return throttling;
+    }
+
     /** Tells the checker of transactions which versions of an item were made. */
     public void versionsOf(ItemKey key, byte[] storeKey) {
         serializability.versions(key, versions.madeOf(storeKey));
@@ -160,9 +166,12 @@ public final class Checkers implements ClusterObserver {
         violations.add("answers", request + " was answered with " + answer);
     }
 
-    /** Checks every item, once all calls have ended. */
+    /** Checks the items up to the first violation, once all calls have ended. */
     public void checkLinearizability() {
         for (Map.Entry<ItemKey, List<ItemOperation>> item : history.items().entrySet()) {
+            if (!violations.isEmpty()) {
+                return;
+            }
             switch (linearizability(guarantees.given(item.getValue()))) {
                 case LinearizabilityChecker.Result.Linearizable() -> {}
                 case LinearizabilityChecker.Result.Undecided() -> {
@@ -214,12 +223,14 @@ public final class Checkers implements ClusterObserver {
     @Override
     public void sent(Envelope envelope) {
         levels.sent(envelope);
+        throttling.sent(envelope);
     }
 
     @Override
     public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
         serving.check(node, replicas);
         roles.check(node, replicas);
+        throttling.shown(replicas);
     }
 
     @Override

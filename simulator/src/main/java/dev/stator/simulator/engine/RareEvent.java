@@ -169,6 +169,9 @@ public enum RareEvent {
     TABLE_RESTORED("a table is restored to a point in time"),
     BACKUP_RESTORED("a table is restored from a backup"),
     SYSTEM_BACKUP_RESTORED("a deleted table is restored from its system backup"),
+    REQUEST_THROTTLED("a client is throttled"),
+    PARTITION_THROTTLED("a partition refuses a call for its cap"),
+    TRANSACTION_OVER_CAP("a transaction that has begun overdraws the bucket of a partition"),
     INDEX_CHANGE_UNKNOWN("whether an index is made or deleted stays unknown at first");
 
     private final String description;

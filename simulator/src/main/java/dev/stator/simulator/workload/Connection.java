@@ -1,7 +1,10 @@
 package dev.stator.simulator.workload;
 
+import dev.stator.core.admission.ThrottlingErrors;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.GetItemRequest;
+import dev.stator.core.operations.api.ScanRequest;
 import dev.stator.core.routing.Overload;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.CancellationReason;
@@ -88,7 +91,7 @@ final class Connection {
         if (random.nextDouble() < moveRate) {
             home = random.nextInt(nodes.size());
         }
-        Call call = new Call(kind, workload.cluster().simulation().nowNanos(), then);
+        Call call = new Call(kind, request, then);
         for (int i = 0; i < nodes.size(); i++) {
             if (nodes.get((home + i) % nodes.size()).request(call, request)) {
                 return;
@@ -101,12 +104,13 @@ final class Connection {
 
     private final class Call implements ClientCall {
         private final String kind;
-        private final long calledNanos;
+        private final ApiRequest request;
+        private final long calledNanos = workload.cluster().simulation().nowNanos();
         private final Consumer<End> then;
 
-        Call(String kind, long calledNanos, Consumer<End> then) {
+        Call(String kind, ApiRequest request, Consumer<End> then) {
             this.kind = kind;
-            this.calledNanos = calledNanos;
+            this.request = request;
             this.then = then;
         }
 
@@ -163,12 +167,26 @@ final class Connection {
                     end(Tally.End.UNKNOWN, new End.Unknown());
                 }
                 default -> {
-                    if (mayBeRefused) {
+                    if (workload.checkers().throttling().isOn()
+                            && !ThrottlingErrors.reasonsOf(error).isEmpty()) {
+                        throttled();
+                    } else if (mayBeRefused) {
                         end(Tally.End.REFUSED, new End.Refused(error));
                     } else {
                         workload.checkers().unexpectedAnswer(kind, error.toString());
                     }
                 }
+            }
+        }
+
+        /** The checks at the end need their reads, so these are retried. */
+        private void throttled() {
+            workload.checkers().throttling().throttled(kind, calledNanos);
+            boolean isRead = request instanceof GetItemRequest || request instanceof ScanRequest;
+            if (isRead && !workload.isRunning()) {
+                workload.cluster().simulation().after(RETRY_NANOS, () -> send(kind, request, then));
+            } else {
+                end(Tally.End.THROTTLED, new End.NothingDone());
             }
         }
 

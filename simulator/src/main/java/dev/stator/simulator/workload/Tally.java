@@ -12,6 +12,7 @@ public final class Tally {
         CONDITION_FAILED("not met "),
         CANCELED("cancelled "),
         NOTHING_DONE("not done "),
+        THROTTLED("throttled "),
         UNKNOWN("unknown "),
         REFUSED("refused ");
 
