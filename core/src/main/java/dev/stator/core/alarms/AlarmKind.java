@@ -21,6 +21,7 @@ public enum AlarmKind {
     SCRUB_HEALED("ScrubHealed", Severity.WARNING, 0),
     SCRUB_OVERDUE("ScrubOverdue", Severity.WARNING, 0),
     ARCHIVE_BEHIND("ArchiveBehind", Severity.WARNING, 0),
+    ARCHIVE_FAILS("ArchiveFails", Severity.WARNING, 60),
     ARCHIVE_FINDING("ArchiveFinding", Severity.CRITICAL, 0),
     DISK_LOW("DiskLow", Severity.WARNING, 60),
     DISK_FULL("DiskFull", Severity.CRITICAL, 0),

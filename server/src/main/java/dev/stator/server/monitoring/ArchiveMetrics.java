@@ -44,6 +44,16 @@ public final class ArchiveMetrics {
         addSpools(all, spools);
         addArchivists(all, archivists);
         addRequests(all, store);
+        Map<Labels, String> errors = new LinkedHashMap<>();
+        spools.forEach((node, spool) -> errors.put(node, spool.lastError()));
+        archivists.forEach(
+                (node, status) -> errors.merge(node, status.lastError(), String::concat));
+        all.metricSnapshot(
+                gaugeOf(
+                        "stator_archive_failing",
+                        "1 while the uploads or the archivist of a node fail.",
+                        errors,
+                        error -> error.isEmpty() ? 0 : 1));
     }
 
     private static void addSpools(MetricSnapshots.Builder all, Map<Labels, Spool> spools) {

@@ -74,6 +74,11 @@ final class MetricAlarms {
                             "stator_archive_spool_age_seconds",
                             seconds -> seconds > BEHIND_SECONDS,
                             "changes have waited %.0f s for their upload"),
+                    new Rule(
+                            AlarmKind.ARCHIVE_FAILS,
+                            "stator_archive_failing",
+                            value -> value > 0,
+                            "the node cannot use the object store"),
                     Rule.ofAny(
                             AlarmKind.ARCHIVE_FINDING,
                             "stator_archive_open_findings",
