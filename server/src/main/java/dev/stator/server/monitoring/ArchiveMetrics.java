@@ -103,7 +103,7 @@ public final class ArchiveMetrics {
         all.metricSnapshot(
                 gaugeOf(
                         "stator_archive_open_findings",
-                        "Findings in the archive that no base has ended yet.",
+                        "Findings in the archive that are still open.",
                         archivists,
                         status ->
                                 (double)

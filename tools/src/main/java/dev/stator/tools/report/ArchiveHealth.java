@@ -30,8 +30,12 @@ final class ArchiveHealth {
                         .toList();
         if (!open.isEmpty()) {
             String more = open.size() > 1 ? ", and " + (open.size() - 1) + " more" : "";
-            problems.add(
-                    new Problem(Kind.ARCHIVE_FINDING, "", text(open.getFirst(), "Detail") + more));
+
+            Kind kind =
+                    text(open.getFirst(), "Kind").equals("TOO_LARGE")
+                            ? Kind.ARCHIVE_FULL
+                            : Kind.ARCHIVE_FINDING;
+            problems.add(new Problem(kind, "", text(open.getFirst(), "Detail") + more));
         }
         if (!text(archive, "Error").isEmpty()) {
             problems.add(new Problem(Kind.ARCHIVIST_FAILS, "", text(archive, "Error")));

@@ -110,11 +110,18 @@ class HealthTest {
         assertThat(health.forPeople())
                 .containsSubsequence(
                         "unhealthy",
-                        "no base has ended yet: x is missing",
+                        "the archive has an open finding: x is missing",
                         "the archivist fails: refused",
                         "node b cannot upload to the archive: timed out",
                         "more than 5 minutes behind")
                 .doesNotContain("node a");
+    }
+
+    @Test
+    void aFullArchiveIsNamedSo() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        health.addArchive(json("{'Findings':[{'Open':true,'Kind':'TOO_LARGE','Detail':'why'}]}"));
+        assertThat(health.forPeople()).contains("the archive is full: why").doesNotContain("gap");
     }
 
     @Test
