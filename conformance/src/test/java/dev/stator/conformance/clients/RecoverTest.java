@@ -94,7 +94,8 @@ class RecoverTest {
                                     false));
             assertThat(recover(List.of(zone), Optional.empty(), target)).as("%s", lines).isTrue();
 
-            assertThat(lines.getLast()).endsWith("other nodes may have later writes");
+            assertThat(lines.getLast()).contains("40 items: they may be stale");
+            assertThat(lines).anyMatch(line -> line.startsWith("  The newest item is of 20"));
             assertThat(root.toFile().list()).noneMatch(name -> name.startsWith("stator-recover"));
             List<Map<String, AttributeValue>> written =
                     IntStream.range(0, 40).mapToObj(ReleasedDirectoryTest::item).toList();

@@ -124,6 +124,7 @@ final class RecoverCommand implements Callable<Integer> {
                         "",
                         "Exit codes: 0 done, 9 done but something is missing, stale or torn, 1 not done, 2 wrong flags,",
                         "4 a node runs in a directory, 5 a later version has written it, 6 no permission.",
+                        "With the directory of one node alone, the items may be stale although the code is 0.",
                         "");
         return spec;
     }

@@ -108,6 +108,6 @@ final class FoundTables {
                             "its name and settings; it may also be a global index, the ledger of"
                                     + " transactions or a deleted table"));
         }
-        return new Report.Section(table, items.count(), all);
+        return new Report.Section(table, items.count(), items.newestMicros(), all);
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.server.recover;
 
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -12,13 +13,17 @@ public final class Report {
     private final Set<Finding.Kind> kinds = EnumSet.noneOf(Finding.Kind.class);
     private long tables;
     private long items;
+    private long newestMicros;
     private boolean hasLoss;
 
     /** What reading a table has found. */
-    record Section(FoundTable table, long items, List<Finding> findings) {
+    record Section(FoundTable table, long items, long newestMicros, List<Finding> findings) {
         Section with(Finding more) {
             return new Section(
-                    table, items, Stream.concat(findings.stream(), Stream.of(more)).toList());
+                    table,
+                    items,
+                    newestMicros,
+                    Stream.concat(findings.stream(), Stream.of(more)).toList());
         }
     }
 
@@ -37,6 +42,7 @@ public final class Report {
     void add(Section section) {
         tables++;
         items += section.items();
+        newestMicros = Math.max(newestMicros, section.newestMicros());
         add(section.table() + ": " + Finding.count(section.items(), "item"), section.findings());
     }
 
@@ -55,7 +61,10 @@ public final class Report {
         if (hasLoss) {
             verdict = "something is missing, stale or torn, as listed above";
         } else if (kinds.contains(Finding.Kind.UNCONFIRMED)) {
-            verdict = "no loss is known, but other nodes may have later writes";
+            verdict = "they may be stale, because other nodes may have later writes";
+        }
+        if (kinds.contains(Finding.Kind.UNCONFIRMED)) {
+            warnOfStaleItems();
         }
         print(
                 "%s %s with %s: %s"
@@ -64,6 +73,18 @@ public final class Report {
                                 Finding.count(tables, "table"),
                                 Finding.count(items, "item"),
                                 verdict));
+    }
+
+    private void warnOfStaleItems() {
+        print("WARNING: these directories are too few to prove that they have the last writes.");
+        print("  What was written while their nodes were down or behind is not here.");
+        print("  Items may be outdated or missing, and deleted ones may be back.");
+        if (newestMicros > 0) {
+            print(
+                    "  The newest item is of %s. Compare that with the time of the failure."
+                            .formatted(Instant.ofEpochMilli(newestMicros / 1_000)));
+        }
+        print("  If another node's directory is left, even a damaged one, give it too.");
     }
 
     private void print(String line) {

@@ -91,6 +91,11 @@ final class TableItems {
         return count;
     }
 
+    /** Returns when the newest item was written; zero without items. */
+    long newestMicros() {
+        return newestMicros;
+    }
+
     /** Returns what the items that were read may lack. */
     List<Finding> findings() {
         List<Finding> all = coverage.findings();
@@ -99,7 +104,7 @@ final class TableItems {
             all.add(
                     new Finding(
                             Finding.Kind.UNCONFIRMED,
-                            "other nodes may have later writes of %d of %s%s"
+                            "the items may be stale, because other nodes may have later writes of %d of %s%s"
                                     .formatted(
                                             unconfirmed,
                                             Finding.count(pieces.size(), "partition"),
