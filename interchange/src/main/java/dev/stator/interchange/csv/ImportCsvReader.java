@@ -71,7 +71,7 @@ public final class ImportCsvReader implements RecordReader {
         Place place = new Place(file, row.line(), 1);
         return row.isBroken()
                 ? new BrokenRecord(place, row.flaw().text(), row.text())
-                : new Row(place, row, columns);
+                : new Row(place, row, columns, layout);
     }
 
     private List<Column> columnsOf(CsvRow header) throws UnreadableFileException {
@@ -95,7 +95,8 @@ public final class ImportCsvReader implements RecordReader {
         rows.close();
     }
 
-    private record Row(Place place, CsvRow row, List<Column> columns) implements ItemRecord {
+    private record Row(Place place, CsvRow row, List<Column> columns, Layout layout)
+            implements ItemRecord {
         @Override
         public byte[] text() {
             return row.text();
@@ -103,6 +104,9 @@ public final class ImportCsvReader implements RecordReader {
 
         @Override
         public Change change() throws BadRecordException {
+            for (String key : layout.keys()) {
+                requireColumn(key);
+            }
             if (row.cells().size() != columns.size()) {
                 throw new BadRecordException(
                         place,
@@ -120,6 +124,25 @@ public final class ImportCsvReader implements RecordReader {
                 }
             }
             return new Change.Put(item.toItem());
+        }
+
+        /** Another delimiter, a title above the header and another spelling all end here. */
+        private void requireColumn(String key) throws BadRecordException {
+            for (Column column : columns) {
+                if (column.name().equals(key)) {
+                    return;
+                }
+            }
+            throw new BadRecordException(
+                    place,
+                    "the header has no column '%s'. With the Delimiter '%s', it has %s"
+                            .formatted(
+                                    Shown.text(key),
+                                    layout.delimiter(),
+                                    Shown.names(
+                                            columns.stream()
+                                                    .map(it -> "'" + it.name() + "'")
+                                                    .toList())));
         }
 
         private void put(Column column, String cell, AttributesBuilder item)

@@ -26,6 +26,11 @@ public final class TextFile {
     private static final int BUFFER_BYTES = 128 << 10;
 
     private static final int TAR_MARK_AT = 257;
+
+    /** So many bytes tell the files that are no text. */
+    private static final int KNOWN_BYTES = TAR_MARK_AT + 5;
+
+    private static final int[] ZSTD = {0x28, 0xB5, 0x2F, 0xFD};
     private static final int SHOWN_CHARS = 10;
     private static final char REPLACEMENT = '\uFFFD';
 
@@ -37,13 +42,15 @@ public final class TextFile {
     /** What other files begin with, and what to do about it. */
     private record Known(int[] start, String what) {}
 
+    private record Encoding(Charset charset, int markBytes) {}
+
     private static final Known[] OTHERS = {
         new Known(
                 new int[] {'P', 'K', 3, 4},
                 "an Excel workbook or a zip archive; save the sheet as CSV, or unpack it"),
         new Known(
                 new int[] {0xD0, 0xCF, 0x11, 0xE0}, "an old Excel workbook; save the sheet as CSV"),
-        new Known(new int[] {0x28, 0xB5, 0x2F, 0xFD}, "packed by zstd; unpack it first"),
+        new Known(ZSTD, "packed by zstd; unpack it first"),
         new Known(
                 new int[] {'B', 'Z', 'h', ANY, '1', 'A', 'Y', '&'},
                 "packed by bzip2; unpack it first"),
@@ -76,27 +83,55 @@ public final class TextFile {
                 in = buffered(Unpacking.of(in, file.toString()));
             }
             byte[] head = head(in, HEAD_BYTES);
-            for (Known other : OTHERS) {
-                if (startsWith(head, other.start)) {
-                    throw new UnreadableFileException(file.toString(), other.what);
-                }
-            }
-            if (head.length > TAR_MARK_AT
-                    && startsWith(
-                            Arrays.copyOfRange(head, TAR_MARK_AT - 1, TAR_MARK_AT + 5),
-                            0,
-                            'u',
-                            's',
-                            't',
-                            'a',
-                            'r')) {
-                throw new UnreadableFileException(
-                        file.toString(), "a tar archive; unpack it first");
-            }
+            refuseOthers(head, file.toString());
             return decoded(in, head, encoding, file);
         } catch (IOException e) {
             in.close();
             throw e;
+        }
+    }
+
+    /**
+     * Returns the text of an object of ImportTable, which must be UTF-8, without a byte-order mark.
+     *
+     * @param compression as the request has named it; the stream is behind that
+     */
+    public static InputStream ofImport(InputStream plain, String compression) throws IOException {
+        InputStream in = new BufferedInputStream(plain);
+        byte[] head = head(in, KNOWN_BYTES);
+        boolean isGzip = startsWith(head, 0x1F, 0x8B);
+        if (isGzip || startsWith(head, ZSTD)) {
+            throw new UnreadableFileException(
+                    "",
+                    "it is compressed by %s, and InputCompressionType is %s"
+                            .formatted(isGzip ? "gzip" : "zstd", compression));
+        }
+        refuseOthers(head, "");
+        Encoding encoding = encodingOf(head, null);
+        if (!encoding.charset().equals(UTF_8)) {
+            throw new UnreadableFileException(
+                    "", "it is text in " + encoding.charset() + "; save it as UTF-8");
+        }
+        in.skipNBytes(encoding.markBytes());
+        return in;
+    }
+
+    private static void refuseOthers(byte[] head, String file) throws UnreadableFileException {
+        for (Known other : OTHERS) {
+            if (startsWith(head, other.start)) {
+                throw new UnreadableFileException(file, other.what);
+            }
+        }
+        if (head.length > TAR_MARK_AT
+                && startsWith(
+                        Arrays.copyOfRange(head, TAR_MARK_AT - 1, KNOWN_BYTES),
+                        0,
+                        'u',
+                        's',
+                        't',
+                        'a',
+                        'r')) {
+            throw new UnreadableFileException(file, "a tar archive; unpack it first");
         }
     }
 
@@ -125,6 +160,14 @@ public final class TextFile {
 
     private static InputStream decoded(
             InputStream in, byte[] head, @Nullable Charset given, Path file) throws IOException {
+        Encoding encoding = encodingOf(head, given);
+        in.skipNBytes(encoding.markBytes());
+        return encoding.charset().equals(UTF_8)
+                ? in
+                : buffered(new Transcoding(in, encoding.charset(), file.toString()));
+    }
+
+    private static Encoding encodingOf(byte[] head, @Nullable Charset given) {
         Charset charset = given == null ? UTF_8 : given;
         int mark = 0;
         if (startsWith(head, 0xEF, 0xBB, 0xBF)) {
@@ -147,8 +190,7 @@ public final class TextFile {
         } else if (given == null && head.length >= 4 && head[0] == 0 && head[3] != 0) {
             charset = Charset.forName(head[1] == 0 ? "UTF-32BE" : "UTF-16BE");
         }
-        in.skipNBytes(mark);
-        return charset.equals(UTF_8) ? in : buffered(new Transcoding(in, charset, file.toString()));
+        return new Encoding(charset, mark);
     }
 
     private static BufferedInputStream buffered(InputStream in) {

@@ -18,7 +18,8 @@ public final class ArchiveKeyFile {
 
     /** Returns the keys in their order, at least one. No error quotes the file. */
     public static List<ArchiveKey> read(Path file) {
-        List<String> lines = ConfigFile.text(file).lines().map(String::strip).toList();
+        List<String> lines =
+                ConfigFile.text(file).replace("\uFEFF", "").lines().map(String::strip).toList();
         List<ArchiveKey> keys = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);

@@ -1,7 +1,5 @@
 package dev.stator.server.transfer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;
@@ -13,12 +11,12 @@ import dev.stator.interchange.csv.ImportCsvReader;
 import dev.stator.interchange.ion.IonTextReader;
 import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.text.TextFile;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.server.buckets.Bucket;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -43,8 +41,6 @@ final class ObjectRecords implements AutoCloseable {
 
     /** The zstd window is 32 MiB at most. It lies beside the heap, and levels up to 20 fit it. */
     private static final int WINDOW_LOG_MAX = 25;
-
-    private static final int BYTE_ORDER_MARK_BYTES = 3;
 
     /** Nothing more of the object can be read, because of what it holds. */
     static final class UnreadableException extends Exception {
@@ -112,16 +108,7 @@ final class ObjectRecords implements AutoCloseable {
                     case ZSTD -> new ZstdInputStreamNoFinalizer(ranges).setLongMax(WINDOW_LOG_MAX);
                 };
         text = plain;
-        PushbackInputStream in = new PushbackInputStream(new Bounded(plain), BYTE_ORDER_MARK_BYTES);
-        byte[] start = in.readNBytes(BYTE_ORDER_MARK_BYTES);
-        if (start.length > 1 && start[0] == 0x1F && start[1] == (byte) 0x8B) {
-            throw new UnreadableFileException(
-                    "",
-                    "it is compressed by gzip, and InputCompressionType is " + spec.compression());
-        }
-        if (!new String(start, UTF_8).equals("\uFEFF")) {
-            in.unread(start);
-        }
+        InputStream in = TextFile.ofImport(new Bounded(plain), spec.compression().name());
         return switch (spec.format()) {
             case DYNAMODB_JSON -> new JsonLinesReader(in, "", PlainTypes.NONE);
             case ION -> new IonTextReader(in, "");

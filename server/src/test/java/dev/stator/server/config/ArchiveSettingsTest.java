@@ -71,5 +71,7 @@ class ArchiveSettingsTest {
                 .hasMessageNotContaining("hunter2");
         Files.writeString(file, "# none");
         assertThatThrownBy(() -> ArchiveKeyFile.read(file)).hasMessageContaining("holds no key");
+        Files.writeString(file, "\uFEFF" + "5a".repeat(32) + "\r\n");
+        assertThat(ArchiveKeyFile.read(file)).as("as Notepad saves it").hasSize(1);
     }
 }

@@ -36,6 +36,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -183,6 +184,29 @@ class TransferRunsTest {
 
         assertThat(load(Format.DYNAMODB_JSON, compression, 9).files().firstError())
                 .contains("not whole and sound " + compression);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    pk;v  | UTF-8  | NONE | no column 'pk'. With the Delimiter ',', it has 'pk;v'
+                    pk,v  | UTF-16 | NONE | it is text in UTF-16BE; save it as UTF-8
+                    pk,v  | UTF-8  | ZSTD | compressed by zstd, and InputCompressionType is NONE
+                    """)
+    void anObjectOfAnotherKindIsNamed(
+            String header, String charset, Compression compression, String error)
+            throws IOException {
+        String text = header + "\n1\n";
+        bucket.objects.put(
+                "a",
+                compression == Compression.NONE
+                        ? text.getBytes(Charset.forName(charset))
+                        : compressed(compression, text));
+
+        assertThat(load(Format.CSV, Compression.NONE, 9).files().firstError()).contains(error);
     }
 
     @Test
