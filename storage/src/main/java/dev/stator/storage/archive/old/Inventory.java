@@ -25,6 +25,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
@@ -58,6 +59,7 @@ public final class Inventory {
     private final OldArchive.View view;
     private final ArchiveReader reader;
     private final Map<TableId, TableHistory> histories = new HashMap<>();
+    private final Map<OldEpoch, Boolean> gone = new HashMap<>();
 
     /** The moments at which the records of the tables are known. */
     private final Moments system;
@@ -184,13 +186,30 @@ public final class Inventory {
                 .forEach(table ->
                         table.wholePins()
                                 .forEach(micros -> whole.add(new Pin(table.id(), micros))));
-        return all(items, BackupRecords::decode).stream()
-                .filter(backup -> !backup.hasFailed())
-                .map(backup -> planned(backup, whole))
-                .toList();
+        List<OldBackup> backups = new ArrayList<>();
+        for (Backup backup : all(items, BackupRecords::decode)) {
+            if (!backup.hasFailed()) {
+                backups.add(planned(backup, whole));
+            }
+        }
+        return backups;
     }
 
-    private OldBackup planned(Backup backup, Set<Pin> whole) {
+    /** Returns whether another epoch should lie in the same place, and has no manifest there. */
+    private boolean isGone(OldEpoch other) throws IOException {
+        if (other.place().equals(view.old().place()) && !gone.containsKey(other)) {
+            Epoch epoch =
+                    new Epoch(
+                            view.epoch().store(),
+                            view.epoch().seal(),
+                            other.cluster(),
+                            other.epoch());
+            gone.put(other, new Manifests(epoch).numbersAbove(0).isEmpty());
+        }
+        return gone.getOrDefault(other, false);
+    }
+
+    private OldBackup planned(Backup backup, Set<Pin> whole) throws IOException {
         TableMoment moment = backup.moment().orElse(null);
         if (moment == null) {
             return planned(backup, State.LEFT_OUT, BEING_CREATED);
@@ -207,6 +226,13 @@ public final class Inventory {
         }
         if (backup.isCreating()) {
             return planned(backup, State.LEFT_OUT, BEING_CREATED);
+        }
+        if (!place.equals(here) && isGone(place)) {
+            return planned(
+                    adopted,
+                    State.LOST,
+                    "its folder %s/%s was deleted, or stayed in the archive's former place"
+                            .formatted(place.cluster(), Epoch.digits(place.epoch())));
         }
         if (!place.equals(here)) {
             return planned(

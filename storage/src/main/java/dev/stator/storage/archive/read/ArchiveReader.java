@@ -57,6 +57,12 @@ public final class ArchiveReader {
      */
     public ArchivedItems at(TableId table, KeyRange range, long micros) throws IOException {
         refresh();
+        if (latest.get().head().number() == 0) {
+            throw new NotRestorableException(
+                    "the archive has no manifest in "
+                            + epoch.prefix()
+                            + ". If the archive had another place before, copy that folder from there");
+        }
         Selection.Source source = (manifest, rest) -> Selection.at(manifest, table, rest, micros);
         return new ArchivedItems(epoch, memoryBytes, latest, source, range);
     }
