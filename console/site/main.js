@@ -71,9 +71,20 @@ function Frame({ operates }) {
   </div>`;
 }
 
+const firstView = () =>
+  keyId() === undefined
+    ? h(SignIn, { refusal: undefined })
+    : isOperator().then(
+        (operates) => h(Frame, { operates }),
+        (refusal) => h(SignIn, { refusal }),
+      );
+
+// A page that the browser has kept for its Back button would still hold a key that has signed out since.
+addEventListener('pageshow', (event) => event.persisted && location.reload());
+
 try {
   await connect();
-  render(keyId() === undefined ? h(SignIn, {}) : h(Frame, { operates: await isOperator() }), document.body);
+  render(await firstView(), document.body);
 } catch (error) {
   render(html`<main>${failure(error)}</main>`, document.body);
 }

@@ -11,7 +11,8 @@ import { failure, field, input, notice, onSubmit } from './ui/parts.js';
  */
 const enter = (key) => signIn(key).then(() => location.reload());
 
-export function SignIn() {
+/** @param {{refusal: unknown}} props why the key of this tab does not work */
+export function SignIn({ refusal }) {
   const [id, setId] = useState('');
   const [secret, setSecret] = useState('');
   const [token, setToken] = useState('');
@@ -25,7 +26,7 @@ export function SignIn() {
       ${field('Secret access key', input(secret, setSecret, { required: true, type: 'password', autocomplete: 'current-password' }))}
       ${field('Session token, of a temporary key only', input(token, setToken, { type: 'password' }))}
       ${!isSecureContext && notice('This connection is not encrypted. Whoever can change its traffic can take the key.', 'warn')}
-      ${failure(action.error)}
+      ${failure(action.error ?? refusal)}
       <button class="primary" aria-busy=${action.busy}>Sign in</button>
     </form>
   </main>`;

@@ -57,6 +57,11 @@ test('a key is needed, an account sees its own tables, and the cluster is for op
   await visit(page, 'nodes');
   await see(page, 'For operators');
   await press(page, 'Sign out');
+  await see(page, 'Sign in with');
+  assert.equal(await page.evaluate(() => sessionStorage.length), 0);
+  await page.evaluate(() => sessionStorage.setItem('stator.key', '{"id": "revoked", "secret": "s", "token": ""}'));
+  await page.reload();
+  await see(page, 'UnrecognizedClientException');
   await signIn(page, OPERATOR);
   await see(page, 'Zone c');
   assert.deepEqual(await page.context().cookies(), []);
@@ -108,6 +113,9 @@ test('the stream shows old records and new ones', async () => {
   await api('PutItem', { TableName: 'things', Item: AWKWARD });
   await api('PutItem', { TableName: 'things', Item: { id: { S: 'as it comes' } } });
   await see(page, 'as it comes');
+  await page.getByRole('button', { name: 'Open' }).first().click();
+  await see(page, '{ "S": "as it comes" }');
+  await press(page, 'Close');
 });
 
 for (const format of ['JSON Lines', 'CSV']) {
@@ -146,6 +154,7 @@ test('an import names its bad rows, and Query, Scan and PartiQL page through the
   await press(page, 'Next');
   await see(page, 'Page 2');
   assert.deepEqual(await column(3), ['57', '58', '59']);
+  assert.equal(await page.locator(':focus').textContent(), 'Next');
 
   await press(page, 'Remove');
   await press(page, 'Query');

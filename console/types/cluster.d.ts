@@ -30,16 +30,30 @@ interface Tallies {
   Writes: Tally;
 }
 
+interface Silence {
+  From: number;
+  To: number;
+  Cause?: string;
+}
+
 interface Availability extends Tallies {
   From: number;
   To: number;
   StepSeconds: number;
   Objective: number;
+  IncompleteBefore?: number;
+  MeasuredSeconds: number;
   SilentSeconds: number;
   Points: (Tallies & { Time: number; SilentSeconds: number })[];
   Subjects: (Tallies & { Account: string; Name: string })[];
-  Silences: { From: number; To: number }[];
-  Nodes: (Partial<Tallies> & { Name: string; Answer: string; SilentSeconds?: number })[];
+  Silences: Silence[];
+  Nodes: (Partial<Tallies> & {
+    Name: string;
+    Answer: string;
+    Damaged: boolean;
+    SilentSeconds?: number;
+    Silences: Silence[];
+  })[];
 }
 
 interface Alarm {

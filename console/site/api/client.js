@@ -4,6 +4,9 @@ import { signed } from './signature.js';
 /** @import {AccessKey} from './signature.js' */
 
 const ANSWER_MILLIS_MAX = 35_000;
+/** Shorter, so that a server which hangs does not look healthy for long. */
+const OPERATOR_MILLIS_MAX = 15_000;
+const INVALID_KEY = ['UnrecognizedClientException', 'InvalidSignatureException', 'ExpiredTokenException'];
 const STORED_KEY = 'stator.key';
 /** @type {AccessKey} */
 const ANY_KEY = { id: 'console', secret: 'any', token: '' };
@@ -47,7 +50,9 @@ export async function signIn(candidate) {
     throw new Error('An access key ID and a session token have only ASCII characters, and no spaces.');
   }
   // The router answers this by itself, so that an operator can sign in during an outage.
-  await post('/', jsonHeaders('DynamoDB_20120810.DescribeEndpoints'), new TextEncoder().encode('{}'), candidate);
+  await post('/', jsonHeaders('DynamoDB_20120810.DescribeEndpoints'), new TextEncoder().encode('{}'), {
+    signer: candidate,
+  });
   sessionStorage.setItem(STORED_KEY, JSON.stringify(candidate));
 }
 
@@ -56,7 +61,8 @@ export const signOut = () => sessionStorage.removeItem(STORED_KEY);
 /** @param {string} path @param {RequestInit} options */
 async function send(path, options) {
   try {
-    return await fetch(path, { credentials: 'omit', signal: AbortSignal.timeout(ANSWER_MILLIS_MAX), ...options });
+    const signal = options.signal ?? AbortSignal.timeout(ANSWER_MILLIS_MAX);
+    return await fetch(path, { ...options, credentials: 'omit', signal });
   } catch {
     throw new ApiError('NoAnswer', `The server at ${location.host} does not answer.`);
   }
@@ -67,11 +73,12 @@ async function send(path, options) {
  * @param {string} path
  * @param {Record<string, string>} headers
  * @param {Uint8Array<ArrayBuffer>} body
+ * @param {{signer?: AccessKey, signal?: AbortSignal}} [options]
  */
-export async function post(path, headers, body, signer = key ?? ANY_KEY) {
+export async function post(path, headers, body, { signer = key ?? ANY_KEY, signal } = {}) {
   const request = { url: new URL(path, location.origin), headers, body };
   const all = signed(request, signer, settings.Region, new Date(serverMillis()));
-  const response = await send(path, { method: 'POST', headers: all, body });
+  const response = await send(path, { method: 'POST', headers: all, body, signal });
   if (!response.ok) {
     const error = await response.json().catch(() => ({ message: `${response.status} ${response.statusText}` }));
     throw new ApiError(error.__type?.split('#').pop() ?? 'HttpError', error.message ?? error.Message ?? '');
@@ -82,9 +89,9 @@ export async function post(path, headers, body, signer = key ?? ANY_KEY) {
 /** @param {string} target */
 const jsonHeaders = (target) => ({ 'content-type': 'application/x-amz-json-1.0', 'x-amz-target': target });
 
-/** @param {string} target @param {object} request */
-async function callTarget(target, request) {
-  return (await post('/', jsonHeaders(target), new TextEncoder().encode(JSON.stringify(request)))).json();
+/** @param {string} target @param {object} request @param {AbortSignal} [signal] */
+async function callTarget(target, request, signal) {
+  return (await post('/', jsonHeaders(target), new TextEncoder().encode(JSON.stringify(request)), { signal })).json();
 }
 
 /** @type {<K extends keyof DataAnswers>(operation: K, request?: object) => Promise<DataAnswers[K]>} */
@@ -93,18 +100,26 @@ export const call = (operation, request = {}) => callTarget(`DynamoDB_20120810.$
 /** @type {<K extends keyof StreamAnswers>(operation: K, request: object) => Promise<StreamAnswers[K]>} */
 export const callStreams = (operation, request) => callTarget(`DynamoDBStreams_20120810.${operation}`, request);
 
-/** @type {<K extends keyof OperatorAnswers>(operation: K, request?: object) => Promise<OperatorAnswers[K]>} */
-export const callAsOperator = (operation, request = {}) => callTarget(`StatorAdmin_20261221.${operation}`, request);
+/**
+ * A browser opens six connections to a server. The signal frees the one that a call holds during an outage.
+ * @type {<K extends keyof OperatorAnswers>(operation: K, request?: object, signal?: AbortSignal) => Promise<OperatorAnswers[K]>}
+ */
+export const callAsOperator = (operation, request = {}, signal = undefined) =>
+  callTarget(
+    `StatorAdmin_20261221.${operation}`,
+    request,
+    AbortSignal.any([AbortSignal.timeout(OPERATOR_MILLIS_MAX), ...(signal ? [signal] : [])]),
+  );
 
-/** Whether the key may see the cluster. The server decides that anew for every call. */
+/** Whether the key may see the cluster. Throws the server's error if the key is no longer valid. */
 export async function isOperator() {
   if (!settings.RequiresKey) {
     return true;
   }
-  try {
-    await callAsOperator('ListNodes', { WithoutControlPlane: true });
-    return true;
-  } catch (error) {
-    return !isError(error, 'AccessDeniedException');
+  // The router checks the key first, and then refuses this request by itself. So no other node is waited for.
+  const refusal = await callAsOperator('DescribeHeat', { Seconds: 0 }).catch((error) => error);
+  if (INVALID_KEY.some((type) => isError(refusal, type))) {
+    throw refusal;
   }
+  return !isError(refusal, 'AccessDeniedException');
 }

@@ -1,10 +1,8 @@
-import { callAsOperator } from '../api/client.js';
 import { time, visible, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, card, heading, notice, shown } from '../ui/parts.js';
-import { REFRESH_MILLIS } from './calls.js';
+import { useAnswer } from './calls.js';
 
 /** @type {import('../ui/grid.js').Column<Alarm>[]} */
 export const ALARM_COLUMNS = [
@@ -16,7 +14,8 @@ export const ALARM_COLUMNS = [
     title: 'Alarm',
     kind: 'text',
     cell: (alarm) =>
-      html`<strong>${alarm.Name}</strong> ${visible(alarm.Message, 1000)}<br /><code class="muted">${alarm.Page}</code>`,
+      html`<strong>${alarm.Name}</strong> ${alarm.Subject && html`<bdi class="chip">${visible(alarm.Subject)}</bdi>`}
+        <div>${visible(alarm.Message, 1000)}</div><code class="muted">${alarm.Page}</code>`,
   },
   { title: 'Raised by', cell: (alarm) => alarm.Node },
   { title: 'Since', cell: (alarm) => time(alarm.Since) },
@@ -27,7 +26,7 @@ export const unanswered = (names) =>
   names.length > 0 && notice(`These nodes have not answered, so their part is missing: ${names.join(', ')}.`, 'warn');
 
 export default function Alarms() {
-  const alarms = useLoad(() => callAsOperator('ListAlarms'), [], REFRESH_MILLIS);
+  const alarms = useAnswer('ListAlarms');
   const until = { title: 'Until', cell: (/** @type {Alarm} */ alarm) => time(alarm.Until) };
   return html`${heading('Alarms', 'Each names the page of the manual that says what to do.')}
   ${shown(alarms, (answer) => [

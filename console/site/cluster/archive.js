@@ -1,10 +1,8 @@
-import { callAsOperator } from '../api/client.js';
 import { bytes, count, counted, duration, time, visible, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, card, figure, heading, notice, shown } from '../ui/parts.js';
-import { ownerName, REFRESH_MILLIS } from './calls.js';
+import { ownerName, REFRESH_MILLIS, useAnswer } from './calls.js';
 
 /** @import {Column} from '../ui/grid.js' */
 
@@ -36,7 +34,7 @@ const FINDING_COLUMNS = [
 ];
 
 export default function ArchivePage() {
-  const archive = useLoad(() => callAsOperator('DescribeArchive'), [], 2 * REFRESH_MILLIS);
+  const archive = useAnswer('DescribeArchive', {}, 2 * REFRESH_MILLIS);
   return html`${heading('Archive', archive.value?.Location ?? 'Holds what backups and restores need.')}
   ${shown(archive, (answer) => {
     const lags = answer.Tables.flatMap((each) => each.LagSeconds ?? []);

@@ -1,13 +1,10 @@
 import { useState } from 'preact/hooks';
 import { count, duration, millis, percent, time, visible, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, card, choice, figure, heading, shown } from '../ui/parts.js';
-import { unanswered } from './alarms.js';
-import { REFRESH_MILLIS } from './calls.js';
+import { badge, button, card, choice, figure, heading, shown } from '../ui/parts.js';
 import { trafficFigures } from './overview.js';
-import { describeAvailability, SPANS, together, trafficPlots } from './traffic.js';
+import { gaps, SPANS, together, trafficPlots, useAvailability } from './traffic.js';
 
 /** @import {Column} from '../ui/grid.js' */
 /** @typedef {Availability['Subjects'][number]} Subject */
@@ -19,15 +16,21 @@ const MEASURES = [
   ['APPLICATION', 'Applications'],
 ];
 const SUBJECTS_MAX = 200;
+/** What the name and the account of a subject are, by measure. @type {Record<string, string[]>} */
+const SUBJECT_TITLES = {
+  SERVER: ['Table', 'Account'],
+  CANARY: ['Endpoint', 'From zone'],
+  APPLICATION: ['Application', 'Account'],
+};
 
-/** @param {(subject: Subject) => void} choose @returns {Column<Subject>[]} */
-const subjectColumns = (choose) => [
+/** @param {string[]} titles @param {(subject: Subject) => void} choose @returns {Column<Subject>[]} */
+const subjectColumns = ([name, account], choose) => [
   {
-    title: 'Name',
+    title: name,
     cell: (subject) =>
       html`<button type="button" class="link value" onClick=${() => choose(subject)}>${visible(subject.Name) || '–'}</button>`,
   },
-  { title: 'Of', cell: (subject) => visible(subject.Account) },
+  { title: account, cell: (subject) => visible(subject.Account) },
   {
     title: 'Requests',
     kind: 'number',
@@ -51,11 +54,23 @@ const subjectColumns = (choose) => [
   },
 ];
 
-/** @type {Column<Availability['Silences'][number]>[]} */
+/** @type {Column<Silence & {of: View}>[]} */
 const SILENCE_COLUMNS = [
+  { title: 'Of', cell: (silence) => silence.of },
   { title: 'From', cell: ({ From }) => time(From) },
   { title: 'Lasted', kind: 'number', cell: ({ From, To }) => duration(To - From) },
+  { title: 'Cause', cell: ({ Cause }) => Cause && words(Cause) },
 ];
+
+/**
+ * Returns the silences of the service and of single nodes, the newest first.
+ * @param {Availability} answer
+ */
+const silences = ({ Silences, Nodes }) =>
+  [
+    ...Silences.map((each) => ({ ...each, of: badge('All routers', 'bad') })),
+    ...Nodes.flatMap((node) => node.Silences.map((each) => ({ ...each, of: node.Name }))),
+  ].sort((a, b) => b.From - a.From);
 
 /** @type {Column<Availability['Nodes'][number]>[]} */
 const NODE_COLUMNS = [
@@ -70,11 +85,13 @@ export default function AvailabilityPage() {
   const [Measure, setMeasure] = useState(MEASURES[0][0]);
   const [subject, setSubject] = useState(/** @type {Subject | undefined} */ (undefined));
   const request = { Measure, Account: subject?.Account, Name: subject?.Name, Subjects: SUBJECTS_MAX };
-  const traffic = useLoad(() => describeAvailability(seconds, request), [seconds, request], 2 * REFRESH_MILLIS);
+  const traffic = useAvailability(seconds, request);
   const filter = { label: 'Find by name', text: (/** @type {Subject} */ each) => `${each.Account} ${each.Name}` };
   return html`${heading(
     'Availability',
-    subject ? `${visible(subject.Name)} of ${visible(subject.Account)}` : 'The part of requests that succeed.',
+    subject
+      ? `${visible(subject.Name)}, ${SUBJECT_TITLES[Measure][1].toLowerCase()} ${visible(subject.Account)}`
+      : 'The part of requests that succeed.',
     [
       subject && button('Show all', () => setSubject(undefined)),
       choice('Measured by', Measure, (chosen) => (setMeasure(chosen), setSubject(undefined)), MEASURES),
@@ -82,16 +99,16 @@ export default function AvailabilityPage() {
     ],
   )}
   ${shown(traffic, (answer) => [
-    unanswered(answer.Nodes.filter((node) => node.Answer !== 'ANSWERED').map((node) => node.Name)),
+    gaps(answer),
     html`<div class="figures">
       ${trafficFigures(answer)}
       ${figure('Without an answer', duration(answer.SilentSeconds), 'from any router', answer.SilentSeconds > 0 ? 'warn' : 'plain')}
     </div>`,
     trafficPlots(answer),
     card(
-      `By ${Measure === 'SERVER' ? 'table' : 'name'}: most failures first, ${SUBJECTS_MAX} at most`,
+      `By ${SUBJECT_TITLES[Measure][0].toLowerCase()}: most failures first, ${SUBJECTS_MAX} at most`,
       listing({
-        columns: subjectColumns(setSubject),
+        columns: subjectColumns(SUBJECT_TITLES[Measure], setSubject),
         rows: answer.Subjects,
         filter,
         whenEmpty: 'Nothing was measured in this time.',
@@ -99,7 +116,7 @@ export default function AvailabilityPage() {
     ),
     html`<div class="columns">
       ${card('By node', listing({ columns: NODE_COLUMNS, rows: answer.Nodes, whenEmpty: 'No node has answered.' }))}
-      ${card('Times without an answer', listing({ columns: SILENCE_COLUMNS, rows: answer.Silences.toReversed(), whenEmpty: 'None.' }))}
+      ${card('Times without an answer', listing({ columns: SILENCE_COLUMNS, rows: silences(answer), whenEmpty: 'None.' }))}
     </div>`,
   ])}`;
 }

@@ -1,11 +1,9 @@
-import { callAsOperator } from '../api/client.js';
 import { count, duration, rate, visible } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, bar, card, figure, heading, shown } from '../ui/parts.js';
 import { unanswered } from './alarms.js';
-import { ownerName, REFRESH_MILLIS } from './calls.js';
+import { ownerName, REFRESH_MILLIS, useAnswer } from './calls.js';
 
 /** @import {Column} from '../ui/grid.js' */
 /** @typedef {HotKey & {resource: Resource}} RankedKey */
@@ -38,7 +36,11 @@ function usageColumns(seconds) {
   return [
     {
       title: 'Table',
-      cell: (each) => html`<a class="value" href="#/partitions/${each.Table}/${each.Account}">${ownerName(each)}</a>`,
+      // The sum of the tables that exceed the routers' bound has no account.
+      cell: (each) =>
+        each.Account
+          ? html`<a class="value" href="#/partitions/${each.Table}/${each.Account}">${ownerName(each)}</a>`
+          : each.Table,
     },
     { title: 'Account', cell: (each) => each.Account },
     {
@@ -87,8 +89,8 @@ function hotKeys(resources, list, unit) {
 }
 
 export default function Capacity() {
-  const usage = useLoad(() => callAsOperator('DescribeCapacity', { Limit: RESOURCES_MAX }), [], REFRESH_MILLIS);
-  const setting = useLoad(() => callAsOperator('ConfigureThrottling'), [], 6 * REFRESH_MILLIS);
+  const usage = useAnswer('DescribeCapacity', { Limit: RESOURCES_MAX });
+  const setting = useAnswer('ConfigureThrottling', {}, 6 * REFRESH_MILLIS);
   const filter = {
     label: 'Find a table or account',
     text: (/** @type {Resource} */ each) => `${ownerName(each)} ${each.Account}`,

@@ -1,10 +1,8 @@
-import { callAsOperator } from '../api/client.js';
 import { time, visible } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { heading, shown } from '../ui/parts.js';
-import { REFRESH_MILLIS } from './calls.js';
+import { REFRESH_MILLIS, useAnswer } from './calls.js';
 
 /** @type {import('../ui/grid.js').Column<{Time: string, Event: string}>[]} */
 const COLUMNS = [
@@ -13,7 +11,7 @@ const COLUMNS = [
 ];
 
 export default function Events() {
-  const events = useLoad(() => callAsOperator('ListEvents'), [], 2 * REFRESH_MILLIS);
+  const events = useAnswer('ListEvents', {}, 2 * REFRESH_MILLIS);
   return html`${heading('Events', 'Changes of nodes, members and leaders, and outages. The newest come first.')}
     <section class="card">
       ${shown(events, (answer) =>

@@ -3,13 +3,12 @@ import { callAsOperator } from '../api/client.js';
 import { dialog } from '../ui/dialog.js';
 import { count, time, visible, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { bar, heading, shown, status } from '../ui/parts.js';
-import { REFRESH_MILLIS } from './calls.js';
+import { useAnswer } from './calls.js';
 
 export default function Jobs() {
-  const jobs = useLoad(() => callAsOperator('ListJobs'), [], REFRESH_MILLIS);
+  const jobs = useAnswer('ListJobs');
   const [doomed, setDoomed] = useState(/** @type {Job | undefined} */ (undefined));
   /** @type {import('../ui/grid.js').Column<Job>[]} */
   const columns = [

@@ -1,10 +1,9 @@
 import { h } from 'preact';
 import { bytes, count, counted, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, bar, card, facts, heading, notice, shown, status } from '../ui/parts.js';
-import { listNodes, ownerName, REFRESH_MILLIS, usePages } from './calls.js';
+import { ownerName, useNodes, usePages } from './calls.js';
 
 /** @param {ClusterNode} node */
 export const lackingReplicas = (node) =>
@@ -16,12 +15,13 @@ function nodeCard(node) {
   /** @type {(part: number, text: string) => View} */
   const gauge = (part, text) => html`${text}${bar(part, text, part > 0.9 ? 'bad' : part > 0.75 ? 'warn' : 'good')}`;
   const lacking = lackingReplicas(node);
+  const replicas = html`${count(node.Replicas)} ${lacking > 0 && badge(`${count(lacking)} not whole`, 'warn')}`;
   return card(
     node.Name,
     facts([
       ['Roles', node.Roles.join(', ') + (node.Rack ? ` in rack ${node.Rack}` : '')],
-      ['Replicas', html`${count(node.Replicas)} ${lacking > 0 && badge(`${count(lacking)} not whole`, 'warn')}`],
-      ['Leads', counted(node.Leads, 'partition')],
+      ['Replicas', node.Answers || lacking > 0 ? replicas : '–'],
+      ['Leads', node.Answers ? counted(node.Leads, 'partition') : '–'],
       ['Disk', size ? gauge(1 - free / size, `${bytes(free)} free of ${bytes(size)}`) : '–'],
       ['Load', load === undefined ? '–' : gauge(load / 100, `${load} %`)],
     ]),
@@ -62,7 +62,7 @@ function UnsoundGroups() {
 }
 
 export default function Nodes() {
-  const nodes = useLoad(listNodes, [], REFRESH_MILLIS);
+  const nodes = useNodes();
   return html`${heading('Nodes', 'Each partition has a replica in each of three zones.')}
   ${shown(nodes, ({ Nodes: all, HeardBy }) => [
     HeardBy && notice(`The control plane does not answer. This is what node ${HeardBy} hears.`, 'bad'),

@@ -1,14 +1,12 @@
 import { useState } from 'preact/hooks';
-import { callAsOperator } from '../api/client.js';
 import { count, counted, duration, millis, percent } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { card, choice, failure, figure, heading, notice, shown } from '../ui/parts.js';
 import { ALARM_COLUMNS } from './alarms.js';
-import { listNodes, REFRESH_MILLIS } from './calls.js';
+import { useAnswer, useNodes } from './calls.js';
 import { lackingReplicas } from './nodes.js';
-import { describeAvailability, SPANS, together, trafficPlots } from './traffic.js';
+import { gaps, SPANS, together, trafficPlots, useAvailability } from './traffic.js';
 
 /** @param {OperatorAnswers['ListNodes'] | undefined} nodes @param {Alarm[] | undefined} alarms */
 function health(nodes, alarms) {
@@ -54,9 +52,9 @@ export function trafficFigures(answer) {
 
 export default function Overview() {
   const [seconds, setSeconds] = useState(SPANS[0][0]);
-  const nodes = useLoad(listNodes, [], REFRESH_MILLIS);
-  const alarms = useLoad(() => callAsOperator('ListAlarms'), [], REFRESH_MILLIS);
-  const traffic = useLoad(() => describeAvailability(seconds), [seconds], REFRESH_MILLIS);
+  const nodes = useNodes();
+  const alarms = useAnswer('ListAlarms');
+  const traffic = useAvailability(seconds, { Subjects: 0 });
   const firing = alarms.value?.Alarms ?? [];
   const error = nodes.error ?? alarms.error;
   const silentSeconds = traffic.value?.SilentSeconds ?? 0;
@@ -69,6 +67,6 @@ export default function Overview() {
     </div>
     ${firing.length > 0 && card('Alarms', listing({ columns: ALARM_COLUMNS, rows: firing, whenEmpty: '' }))}
     ${silentSeconds >= 1 && notice(html`No router answered for ${duration(silentSeconds)} of this time. <a href="#/availability">Availability</a> says when.`, 'warn')}
-    ${shown(traffic, trafficPlots)}
+    ${shown(traffic, (answer) => [gaps(answer), trafficPlots(answer)])}
   `;
 }

@@ -1,12 +1,10 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
-import { callAsOperator } from '../api/client.js';
 import { bytes, count, counted, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, card, choice, empty, heading, shown } from '../ui/parts.js';
-import { ownerName, REFRESH_MILLIS, usePages } from './calls.js';
+import { ownerName, REFRESH_MILLIS, useAnswer, usePages } from './calls.js';
 import { HeatPlot } from './heat-map.js';
 
 /** @import {Access} from './heat-map.js' */
@@ -48,23 +46,37 @@ const COLUMNS = [
   },
 ];
 
+const FILTER = {
+  label: 'Find a table, account or leader',
+  text: (/** @type {Partition} */ each) => `${ownerName(each)} ${each.Account} ${each.Leader}`,
+};
+
+/** @param {Partition[]} rows */
+const list = (rows, whenEmpty = 'There are no partitions.') =>
+  listing({ columns: COLUMNS, rows, filter: FILTER, whenEmpty });
+
+/** @param {{Table?: string, Account?: string}} props */
+function Listed({ Table, Account }) {
+  const pages = usePages('ListPartitions');
+  const isPartial = pages.value?.at(-1)?.LastGroup !== undefined;
+  const isAsked = (/** @type {Partition} */ each) =>
+    (!Table || each.Table === Table) && (!Account || each.Account === Account);
+  return card(
+    isPartial ? 'Now, as far as listed' : 'Now',
+    shown(pages, (all) =>
+      list(all.flatMap((page) => page.Partitions).filter(isAsked), isPartial ? 'None so far…' : undefined),
+    ),
+  );
+}
+
 /** @param {import('../pages.js').PageProps} props */
 export default function Partitions({ path: [Table, Account] }) {
   const [Seconds, setSeconds] = useState(SPANS[0][0]);
   const [access, setAccess] = useState(ACCESSES[0][0]);
-  const heat = useLoad(
-    () => callAsOperator('DescribeHeat', { Account, Table, Seconds }),
-    [Account, Table, Seconds],
-    2 * REFRESH_MILLIS,
-  );
-  const pages = usePages('ListPartitions');
-  const isAsked = (/** @type {Partition} */ each) =>
-    (!Table || each.Table === Table) && (!Account || each.Account === Account);
-  const filter = {
-    label: 'Find a table, account or leader',
-    text: (/** @type {Partition} */ each) => `${ownerName(each)} ${each.Account} ${each.Leader}`,
-  };
+  const heat = useAnswer('DescribeHeat', { Account, Table, Seconds }, 2 * REFRESH_MILLIS);
   const { Rows = [], Partitions: total = 0 } = heat.value ?? {};
+  // The heat map has all partitions of most tables, which spares the listing of the whole cluster.
+  const needsListing = !Table || Rows.length < total;
   return html`
     ${heading(Table ? html`<a href="#/partitions">Partitions</a> <span class="muted">/</span> ${Table}` : 'Partitions', heat.value ? counted(total, 'partition') : '…')}
     ${card(
@@ -72,16 +84,6 @@ export default function Partitions({ path: [Table, Account] }) {
       shown(heat, (map) => (map.Rows.length === 0 ? empty('There are no partitions.') : h(HeatPlot, { map, access }))),
       [choice('Requests', access, setAccess, ACCESSES), choice('Time span', Seconds, setSeconds, SPANS)],
     )}
-    ${card(
-      pages.value?.at(-1)?.LastGroup ? 'Now, as far as listed' : 'Now',
-      shown(pages, (all) =>
-        listing({
-          columns: COLUMNS,
-          rows: all.flatMap((page) => page.Partitions).filter(isAsked),
-          filter,
-          whenEmpty: 'There are no partitions.',
-        }),
-      ),
-    )}
+    ${needsListing ? h(Listed, { Table, Account }) : total > 0 && card('Now', list(Rows.map((row) => row.Partition)))}
   `;
 }

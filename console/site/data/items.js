@@ -1,6 +1,6 @@
 // The items of a table.
 import { h } from 'preact';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import { call } from '../api/client.js';
 import { ItemDialog } from '../items/item-dialog.js';
 import { itemGrid } from '../items/item-grid.js';
@@ -22,7 +22,12 @@ export default function Items({ table }) {
   const [starts, setStarts] = useState(/** @type {Item[]} */ ([]));
   const [edited, setEdited] = useState(/** @type {{stored?: Item} | undefined} */ (undefined));
   const [message, setMessage] = useState('');
-  const page = useLoad(() => readPage(table, search, starts.at(-1)), [search, starts]);
+  const load = async () => ({ ...(await readPage(table, search, starts.at(-1))), number: starts.length + 1 });
+  const page = useLoad(load, [search, starts]);
+  // A page stays until the next has come, so that the pager keeps the focus.
+  const last = useRef(page.value);
+  last.current = page.busy ? (page.value ?? last.current) : page.value;
+  const turn = (/** @type {Item[]} */ wanted) => () => page.busy || (setStarts(wanted), setMessage(''));
   const opening = useAction();
   // The row may be old, or only what an index projects.
   const open = (/** @type {Item} */ row) =>
@@ -40,8 +45,8 @@ export default function Items({ table }) {
   return html`
     ${h(SearchForm, { table, onRun, actions: button('Create item', () => setEdited({})) })}
     ${message && notice(message, 'good')} ${failure(opening.error)}
-    <section class="card" aria-label="Items">
-      ${shown(page, ({ items, next, read, units }) => [
+    <section class="card" aria-label="Items" aria-busy=${page.busy}>
+      ${shown({ ...page, value: last.current }, ({ items, next, read, units, number }) => [
         itemGrid(
           items,
           shownKeys(table, search),
@@ -53,9 +58,9 @@ export default function Items({ table }) {
               : 'No item matches.',
         ),
         pager(
-          `Page ${count(starts.length + 1)} · ${counted(items.length, 'item')} · ${rate(units)} read units`,
-          starts.length > 0 && (() => setStarts(starts.slice(0, -1))),
-          next !== undefined && (() => setStarts([...starts, next])),
+          `Page ${count(number)} · ${counted(items.length, 'item')} · ${rate(units)} read units`,
+          number > 1 && turn(starts.slice(0, -1)),
+          next !== undefined && turn([...starts, next]),
         ),
       ])}
     </section>

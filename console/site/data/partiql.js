@@ -1,15 +1,15 @@
 import { useState } from 'preact/hooks';
 import { call } from '../api/client.js';
-import { itemGrid } from '../items/item-grid.js';
-import { itemText } from '../items/values.js';
+import { itemGrid, itemViewer } from '../items/item-grid.js';
+import { keyNames } from '../items/values.js';
 import { editor } from '../ui/editor.js';
 import { count, counted, rate } from '../ui/format.js';
 import { pager } from '../ui/grid.js';
 import { useAction } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, card, failure, heading, notice, onSubmit } from '../ui/parts.js';
+import { failure, heading, notice, onSubmit } from '../ui/parts.js';
 
-/** @typedef {{statement: string, tokens: string[], items: Item[], next?: string, units: number}} Result */
+/** @typedef {{statement: string, tokens: string[], items: Item[], keys: string[], next?: string, units: number}} Result */
 
 const PAGE_ITEMS = 50;
 const CALLS_PER_PAGE_MAX = 40;
@@ -25,7 +25,7 @@ let lastText = '';
  */
 async function execute(statement, tokens) {
   /** @type {Result} */
-  const result = { statement, tokens, items: [], next: tokens.at(-1), units: 0 };
+  const result = { statement, tokens, items: [], keys: [], next: tokens.at(-1), units: 0 };
   let calls = 0;
   do {
     const request = { Statement: statement, NextToken: result.next, ReturnConsumedCapacity: 'TOTAL' };
@@ -34,10 +34,19 @@ async function execute(statement, tokens) {
     result.next = page.NextToken;
     result.units += page.ConsumedCapacity?.CapacityUnits ?? 0;
   } while (result.next && result.items.length < PAGE_ITEMS && ++calls < CALLS_PER_PAGE_MAX);
-  return result;
+  return result.items.length > 0 ? { ...result, keys: await keysIn(statement, result.items[0]) } : result;
 }
 
-const focus = (/** @type {HTMLElement | null} */ element) => element?.focus();
+/**
+ * Returns the keys of the statement's table that its items have. They only order the columns, so a guess will do.
+ * @param {string} statement
+ * @param {Item} item
+ */
+async function keysIn(statement, item) {
+  const name = /\bfrom\s+(?:"([\w.-]+)"|(\w+))/i.exec(statement);
+  const described = name && (await call('DescribeTable', { TableName: name[1] ?? name[2] }).catch(() => null));
+  return keyNames(described?.Table.KeySchema ?? []).filter((key) => Object.hasOwn(item, key));
+}
 
 /** @param {import('../pages.js').PageProps} props */
 export default function PartiQL({ path: [table] }) {
@@ -48,15 +57,14 @@ export default function PartiQL({ path: [table] }) {
   lastText = text;
   const run = (/** @type {string} */ statement, /** @type {string[]} */ tokens) =>
     action.run(async () => {
-      setResult(undefined);
-      setOpened(undefined);
+      setResult((last) => (last?.statement === statement && /^\s*select\b/i.test(statement) ? last : undefined));
       setResult(await execute(statement, tokens));
     });
-  const show = (/** @type {Result} */ { statement, tokens, items, next, units }) =>
+  const show = (/** @type {Result} */ { statement, tokens, items, keys, next, units }) =>
     items.length === 0 && /^\s*(insert|update|delete)\b/i.test(statement)
       ? notice(`Done, for ${rate(units)} write units.`, 'good')
       : html`<section class="card" aria-label="Items">
-          ${itemGrid(items, [], setOpened, next ? 'No item matches so far. Next reads on.' : 'No item matches.')}
+          ${itemGrid(items, keys, setOpened, next ? 'No item matches so far. Next reads on.' : 'No item matches.')}
           ${pager(
             `Page ${count(tokens.length + 1)} · ${counted(items.length, 'item')} · ${rate(units)} capacity units`,
             tokens.length > 0 && (() => run(statement, tokens.slice(0, -1))),
@@ -73,14 +81,7 @@ export default function PartiQL({ path: [table] }) {
       </div>
     </form>
     ${failure(action.error)}
-    ${
-      opened &&
-      card(
-        'Item',
-        html`<pre tabindex="0" ref=${focus}>${itemText(opened, 'typed')}</pre>`,
-        button('Close', () => setOpened(undefined)),
-      )
-    }
+    ${opened && itemViewer('Item', [['DynamoDB JSON', opened]], () => setOpened(undefined))}
     ${result && show(result)}
   `;
 }

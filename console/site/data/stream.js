@@ -1,7 +1,7 @@
 // A table's stream, as it comes.
 import { useEffect, useState } from 'preact/hooks';
-import { call } from '../api/client.js';
-import { valueCell } from '../items/item-grid.js';
+import { call, isError } from '../api/client.js';
+import { itemViewer, valueCell } from '../items/item-grid.js';
 import { StreamReader } from '../items/stream-reader.js';
 import { attribute, isSame } from '../items/values.js';
 import { counted, time, visible, words } from '../ui/format.js';
@@ -14,6 +14,8 @@ import { FULL_STREAM } from './create-table.js';
 const RECORDS_MAX = 500;
 const CHANGES_MAX = 8;
 const IDLE_MILLIS = 700;
+/** After a long pause, or the sleep of the device. */
+const LOST_PLACE = ['ExpiredIteratorException', 'TrimmedDataAccessException'];
 const TONES = /** @type {const} */ ({ INSERT: 'good', MODIFY: 'warn', REMOVE: 'bad' });
 
 /** @param {Item} before @param {Item} after @param {string[]} leftOut */
@@ -32,8 +34,12 @@ function changes(before, after, leftOut) {
   ];
 }
 
-/** @type {import('../ui/grid.js').Column<StreamRecord>[]} */
-const COLUMNS = [
+/** @param {(record: StreamRecord) => void} open @returns {import('../ui/grid.js').Column<StreamRecord>[]} */
+const columns = (open) => [
+  {
+    title: html`<span class="hidden">Open</span>`,
+    cell: (record) => button('Open', () => open(record), { kind: 'link' }),
+  },
   { title: 'Time', cell: (record) => time(record.dynamodb.ApproximateCreationDateTime) },
   { title: 'Event', cell: (record) => badge(words(record.eventName), TONES[record.eventName]) },
   { title: 'Key', cell: (record) => changes({}, record.dynamodb.Keys, []) },
@@ -43,8 +49,21 @@ const COLUMNS = [
   },
 ];
 
+/** @param {StreamRecord} record @param {() => void} onClose */
+const recordViewer = ({ eventName, dynamodb: { Keys, OldImage, NewImage } }, onClose) =>
+  itemViewer(
+    words(eventName),
+    [
+      ['Key', OldImage || NewImage ? undefined : Keys],
+      ['Before', OldImage],
+      ['After', NewImage],
+    ],
+    onClose,
+  );
+
 /** @param {string | undefined} arn @param {string} start @param {boolean} isPaused */
 function useRecords(arn, start, isPaused) {
+  const [round, setRound] = useState(0);
   const [state, setState] = useState(
     /** @type {{records: StreamRecord[], total: number, error?: unknown}} */ ({ records: [], total: 0 }),
   );
@@ -73,8 +92,8 @@ function useRecords(arn, start, isPaused) {
       follow(new StreamReader(arn, start));
     }
     return () => abort.abort();
-  }, [arn, start]);
-  return state;
+  }, [arn, start, round]);
+  return { ...state, restart: () => setRound(round + 1) };
 }
 
 /** @param {import('./table.js').TabProps} props */
@@ -83,7 +102,8 @@ export default function Stream({ table, onChange }) {
   const [isPaused, setPaused] = useState(false);
   const action = useAction();
   const arn = table.StreamSpecification?.StreamEnabled ? table.LatestStreamArn : undefined;
-  const { records, total, error } = useRecords(arn, start, isPaused);
+  const { records, total, error, restart } = useRecords(arn, start, isPaused);
+  const [opened, setOpened] = useState(/** @type {StreamRecord | undefined} */ (undefined));
   if (!arn) {
     const enable = () =>
       action.run(() =>
@@ -99,9 +119,11 @@ export default function Stream({ table, onChange }) {
     total > RECORDS_MAX ? `The last ${RECORDS_MAX} of ${counted(total, 'record')}` : counted(total, 'record'),
     [
       failure(error),
-      listing({ columns: COLUMNS, rows: records, whenEmpty: isPaused ? 'Paused.' : 'Waiting for changes…' }),
+      listing({ columns: columns(setOpened), rows: records, whenEmpty: isPaused ? 'Paused.' : 'Waiting for changes…' }),
+      opened && recordViewer(opened, () => setOpened(undefined)),
     ],
     [
+      LOST_PLACE.some((type) => isError(error, type)) && button('Start again', restart, { kind: 'primary' }),
       choice('Start', start, setStart, [
         ['LATEST', 'From now'],
         ['TRIM_HORIZON', 'From the oldest'],

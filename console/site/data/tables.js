@@ -4,11 +4,14 @@ import { useState } from 'preact/hooks';
 import { call, isError } from '../api/client.js';
 import { bytes, count, counted } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { useLoad } from '../ui/hooks.js';
+import { pause, useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { button, heading, shown, status } from '../ui/parts.js';
 import { CreateTable } from './create-table.js';
 import { billing, keySummary, TablePage } from './table.js';
+
+const DELETED = 'Deleted';
+const REFRESH_MILLIS = 3_000;
 
 /** @param {AbortSignal} signal @param {(names: string[]) => void} partial */
 async function listTables(signal, partial) {
@@ -25,26 +28,37 @@ async function listTables(signal, partial) {
   return names;
 }
 
-/** Describes a table when a row first shows it. */
+/** Describes a table when a row first shows it, and again while it is neither active nor deleted. */
 function useDescriptions() {
   const [known] = useState(() => /** @type {Map<string, Table | string>} */ (new Map()));
+  const [asked] = useState(() => /** @type {Set<string>} */ (new Set()));
   const [, setAnswers] = useState(0);
-  return (/** @type {string} */ name) => {
-    if (!known.has(name)) {
-      known.set(name, '…');
-      call('DescribeTable', { TableName: name })
-        .then(
-          ({ Table }) => known.set(name, Table),
-          (error) => known.set(name, isError(error, 'ResourceNotFoundException') ? 'Deleted' : error.message),
-        )
-        .finally(() => setAnswers((answers) => answers + 1));
+  const redraw = () => setAnswers((answers) => answers + 1);
+  const describe = async (/** @type {string} */ name) => {
+    /** @type {Table | string} */
+    const answer = await call('DescribeTable', { TableName: name }).then(
+      ({ Table }) => Table,
+      (error) => (isError(error, 'ResourceNotFoundException') ? DELETED : error.message),
+    );
+    known.set(name, answer);
+    redraw();
+    if (typeof answer === 'string' ? answer !== DELETED : answer.TableStatus !== 'ACTIVE') {
+      await pause(REFRESH_MILLIS);
+      asked.delete(name);
+      redraw();
     }
-    return known.get(name);
+  };
+  return (/** @type {string} */ name) => {
+    if (!asked.has(name)) {
+      asked.add(name);
+      describe(name);
+    }
+    return known.get(name) ?? '…';
   };
 }
 
 function TableList() {
-  const names = useLoad(listTables, []);
+  const names = useLoad(listTables, [], 10 * REFRESH_MILLIS);
   const describe = useDescriptions();
   const [creates, setCreates] = useState(false);
   /** @type {(show: (table: Table) => View, tellsWhyNot?: boolean) => (name: string) => View} */
@@ -61,7 +75,7 @@ function TableList() {
     { title: 'Items', kind: 'number', cell: described((table) => count(table.ItemCount)) },
     { title: 'Size', kind: 'number', cell: described((table) => bytes(table.TableSizeBytes)) },
   ];
-  const total = names.value ? `${counted(names.value.length, 'table')}${names.busy ? ' so far' : ''}` : '…';
+  const total = names.value ? `${counted(names.value.length, 'table')}${names.isPartial ? ' so far' : ''}` : '…';
   const filter = { label: 'Find a table', text: (/** @type {string} */ name) => name };
   return html`
     ${heading(

@@ -1,8 +1,9 @@
+import { dialog } from '../ui/dialog.js';
 import { count, visible } from '../ui/format.js';
 import { grid } from '../ui/grid.js';
 import { html } from '../ui/html.js';
-import { notice } from '../ui/parts.js';
-import { attribute, preview, typeOf } from './values.js';
+import { button, notice } from '../ui/parts.js';
+import { attribute, itemText, preview, typeOf } from './values.js';
 
 const COLUMNS_MAX = 40;
 
@@ -27,9 +28,24 @@ export function itemGrid(items, keys, open, whenEmpty) {
   }));
   const opener = {
     title: html`<span class="hidden">Open</span>`,
-    cell: (/** @type {Item} */ item) =>
-      html`<button type="button" class="link" onClick=${() => open?.(item)}>Open</button>`,
+    cell: (/** @type {Item} */ item) => button('Open', () => open?.(item), { kind: 'link' }),
   };
   return html`<div class=${open && 'items'}>${grid(open ? [opener, ...columns] : columns, items, whenEmpty)}</div>
     ${names.length > COLUMNS_MAX && notice(`${COLUMNS_MAX} of ${count(names.length)} attributes have a column. Open an item to see all of it.`)}`;
 }
+
+/**
+ * Shows items whole, to be read only.
+ * @param {string} title
+ * @param {[string, Item | undefined][]} items each with its caption
+ * @param {() => void} onClose
+ */
+export const itemViewer = (title, items, onClose) =>
+  dialog({
+    title,
+    content: items.map(
+      ([caption, item]) => item && html`<h3>${caption}</h3><pre tabindex="0">${itemText(item, 'typed')}</pre>`,
+    ),
+    isWide: true,
+    onClose,
+  });

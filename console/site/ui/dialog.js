@@ -8,8 +8,8 @@ import { button, failure, onSubmit } from './parts.js';
  * @typedef {object} DialogProps
  * @property {string} title
  * @property {View} content
- * @property {string} verb names the button that acts
- * @property {() => Promise<unknown>} act the dialog closes after it, or shows its error
+ * @property {string} [verb] names the button that acts; without it the dialog only shows
+ * @property {() => Promise<unknown>} [act] the dialog closes after it, or shows its error
  * @property {() => void} onClose
  * @property {boolean} [isDangerous]
  * @property {boolean} [isIncomplete]
@@ -24,14 +24,14 @@ function Dialog({ title, content, verb, act, onClose, isDangerous, isIncomplete,
   useLayoutEffect(() => element.current?.showModal(), []);
   // Closing it first returns the focus to where it was.
   const close = () => element.current?.close();
-  const submit = () => action.run(() => act().then(close));
+  const submit = () => action.run(() => act?.().then(close));
   return html`<dialog ref=${element} class=${isWide ? 'wide' : ''} aria-label=${title} onClose=${onClose}>
     <form onSubmit=${onSubmit(submit)}>
       <h2>${title}</h2>
       ${content} ${failure(action.error)}
       <footer class="row">
-        ${more}<span class="grow"></span>${button('Cancel', close)}
-        <button class=${isDangerous ? 'danger' : 'primary'} disabled=${isIncomplete} aria-busy=${action.busy}>${verb}</button>
+        ${more}<span class="grow"></span>${button(verb ? 'Cancel' : 'Close', close)}
+        ${verb && html`<button class=${isDangerous ? 'danger' : 'primary'} disabled=${isIncomplete} aria-busy=${action.busy}>${verb}</button>`}
       </footer>
     </form>
   </dialog>`;

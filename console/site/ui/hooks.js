@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
 /**
  * @template T
- * @typedef {{value?: T, error?: unknown, busy: boolean, reload: () => void}} Loaded
+ * @typedef {{value?: T, error?: unknown, busy: boolean, isPartial?: boolean, reload: () => void}} Loaded
  */
 
 /**
@@ -41,7 +41,10 @@ export function useLoad(load, inputs, everyMillis) {
     const timer = everyMillis && !busy ? setInterval(() => document.hidden || reload(), everyMillis) : undefined;
     return () => clearInterval(timer);
   }, [busy, everyMillis, state]);
-  return state.subject === subject ? { value: state.value, error: state.error, busy, reload } : { busy, reload };
+  const isPartial = state.round === undefined;
+  return state.subject === subject
+    ? { value: state.value, error: state.error, busy, isPartial, reload }
+    : { busy, reload };
 }
 
 /** Runs what the user has asked for, one thing at a time, and keeps its error. */

@@ -67,9 +67,14 @@ export function shown({ value, error }, show) {
   return html`${failure(error)}${error !== undefined && notice('What follows is the last answer, and may be out of date.', 'warn')}${show(value)}`;
 }
 
-/** @param {View} label @param {() => unknown} onClick @param {{kind?: 'primary' | 'danger', disabled?: boolean}} [options] */
+/**
+ * A disabled button keeps the focus, so that the keyboard's place is not lost.
+ * @param {View} label
+ * @param {() => unknown} onClick
+ * @param {{kind?: 'primary' | 'danger' | 'link', disabled?: boolean}} [options]
+ */
 export const button = (label, onClick, { kind, disabled } = {}) =>
-  html`<button type="button" class=${kind} disabled=${disabled} onClick=${onClick}>${label}</button>`;
+  html`<button type="button" class=${kind} aria-disabled=${disabled} onClick=${() => disabled || onClick()}>${label}</button>`;
 
 /** @param {string} label @param {View} control */
 export const field = (label, control) => html`<label class="field"><span>${label}</span>${control}</label>`;

@@ -136,6 +136,7 @@ class CanariesTest {
                             .contains("Groups")
                             .doesNotContain("canar");
                     assertThat(admin("ListPartitions", "{}")).contains("\"Partitions\":[]");
+                    assertThat(admin("DescribeHeat", "{}")).contains("\"Rows\":[]");
                     assertThat(admin("DescribeAvailability", "{}")).contains("\"Subjects\":[]");
                     assertThat(ApiCalls.call(node, "ListTables", "{}"))
                             .contains("\"TableNames\":[]");

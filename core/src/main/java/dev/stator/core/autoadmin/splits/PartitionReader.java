@@ -115,7 +115,8 @@ final class PartitionReader {
 
     private static boolean isAskedFor(TableRecord record, AdminRequest.DescribeHeat request) {
         String account = record.table().accountId();
-        return (request.accountId().isEmpty() || request.accountId().equals(account))
+        return !CanaryAccount.owns(record.table())
+                && (request.accountId().isEmpty() || request.accountId().equals(account))
                 && (request.table().isEmpty() || request.table().equals(record.table().name()));
     }
 
