@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -285,11 +286,23 @@ final class ArchiveControl {
     private ArchiveListing.Table list(ArchiveAssignment.Table table, @Nullable Window window) {
         Optional<TableDescriptor> described =
                 context.tables().find(table.id()).map(TableRecord::table);
+        long createdMillis = described.map(known -> known.identity().createdAtMillis()).orElse(0L);
         return new ArchiveListing.Table(
                 table.id(),
                 described.map(TableDescriptor::accountId).orElse(""),
                 described.map(TableDescriptor::name).orElse(""),
                 table.retentionMillis(),
-                Optional.ofNullable(window));
+                Optional.ofNullable(window).map(known -> since(known, createdMillis)));
+    }
+
+    /** The archive takes a table for empty before its creation, so a window can begin earlier. */
+    private static Window since(Window window, long createdMillis) {
+        long created =
+                Math.min(TimeUnit.MILLISECONDS.toMicros(createdMillis), window.latestMicros());
+        return new Window(
+                window.table(),
+                Math.max(window.earliestMicros(), created),
+                window.latestMicros(),
+                window.gaps());
     }
 }
