@@ -57,6 +57,9 @@ final class Subcommands {
                                             "poweroff-test",
                                             "Cuts the power of a cluster under load, and checks what it answers."),
                                     new Entry(
+                                            "gameday",
+                                            "Runs named failures on a cluster of its own, and writes a report."),
+                                    new Entry(
                                             "bare-server",
                                             "Runs a server that answers and does nothing else, to compare with."),
                                     new Entry(

@@ -18,6 +18,7 @@ import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskSpace;
 import dev.stator.storage.disk.MemoryDisk;
 import dev.stator.storage.disk.Reserve;
+import dev.stator.storage.disk.SlowDisk;
 import dev.stator.storage.disk.VolatileDisk;
 import dev.stator.storage.identity.NodeIdentity;
 import dev.stator.storage.identity.PeerRuns;
@@ -154,7 +155,8 @@ public final class NodeFiles implements AutoCloseable {
 
     private static NodeFiles check(DataDirectory locked, boolean hostReplicas) throws IOException {
         locked.noteStateBeforeRun();
-        return new NodeFiles(withLosses(locked.disk()), Optional.of(locked), hostReplicas);
+        return new NodeFiles(
+                withDelays(withLosses(locked.disk())), Optional.of(locked), hostReplicas);
     }
 
     /**
@@ -185,6 +187,12 @@ public final class NodeFiles implements AutoCloseable {
                 disk,
                 omitted ? VolatileDisk.Syncs.ALL_BUT_PAGES : VolatileDisk.Syncs.ALL,
                 new SecureRandom());
+    }
+
+    /** Wraps the disk for tests: it is slow while the file of {@code -Dstator.slowDisk} exists. */
+    private static Disk withDelays(Disk disk) {
+        String control = System.getProperty("stator.slowDisk");
+        return control == null ? disk : new SlowDisk(disk, Path.of(control));
     }
 
     /** Returns whether a directory is missing or holds nothing that could be lost. */

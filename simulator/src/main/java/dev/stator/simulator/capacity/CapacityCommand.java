@@ -1,5 +1,6 @@
 package dev.stator.simulator.capacity;
 
+import dev.stator.model.plot.Plot;
 import dev.stator.simulator.capacity.CapacityTrial.Figure;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,13 +2,15 @@ package dev.stator.simulator.capacity;
 
 import dev.stator.core.wire.ThrottlingChange;
 import dev.stator.core.wire.ThrottlingSetting;
+import dev.stator.model.plot.Plot;
+import dev.stator.model.plot.Plot.Pen;
 import dev.stator.model.table.ProvisionedThroughput;
-import dev.stator.simulator.capacity.Plot.Pen;
 import java.util.Arrays;
 import java.util.Optional;
 
 /** The runs behind the plots of docs/use/capacity.md. Each has three routers. */
 final class CapacityPlots {
+    private static final String UNIT = "write units a second";
     private static final int ROUTERS = 3;
     private static final int PARTITIONS_MAX = 64;
     private static final ThrottlingSetting NO_BURST = ThrottlingSetting.DEFAULT.withBurstSeconds(0);
@@ -43,7 +45,7 @@ final class CapacityPlots {
         ProvisionedThroughput quarter = new ProvisionedThroughput(3_000, 250);
         LoadedTable with = skewed(seed, NO_BURST);
         LoadedTable without = skewed(seed, NO_BURST.withPartitionCaps(quarter));
-        return new Plot("More and more of the load goes to one of four partitions")
+        return new Plot("More and more of the load goes to one of four partitions", UNIT)
                 .line(
                         "offered",
                         Pen.OFFERED,
@@ -87,7 +89,7 @@ final class CapacityPlots {
 
     private static Plot plot(String title, LoadedTable table, int from) {
         double[] offered = table.outcomes().series(from, table.now(), it -> it.offered);
-        return new Plot(title)
+        return new Plot(title, UNIT)
                 .line("offered", Pen.OFFERED, offered)
                 .line("served", Pen.SERVED, served(table, from));
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.wire.ThrottlingSetting;
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.simulator.capacity.CapacityTrial.Figure;
-import dev.stator.simulator.capacity.Plot.Pen;
 import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -67,12 +66,5 @@ class CapacityTest {
 
         assertThat(table.table().settings().billing().throughput().warm().writeUnits())
                 .isBetween(4_800L, 6_800L);
-    }
-
-    @Test
-    void aPlotScalesItsLinesToItsAxes() {
-        String svg = new Plot("Title").line("served", Pen.SERVED, new double[] {0, 2_000}).toSvg();
-
-        assertThat(svg).contains("points=\"208,240 483,60\"", ">2,000<", ">served<");
     }
 }

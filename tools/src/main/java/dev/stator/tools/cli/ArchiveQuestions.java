@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cli.Question.Terminal;
 import dev.stator.tools.report.ArchiveTable;
 import dev.stator.tools.report.JobTable;

@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.json.Json;
 import dev.stator.tools.report.ClusterPlan;
 import dev.stator.tools.report.ClusterPlan.Entry;

@@ -5,22 +5,16 @@ import dev.stator.tools.poweroff.PowerOffResult;
 import dev.stator.tools.poweroff.PowerOffRun;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** {@code stator poweroff-test}. */
 final class PowerOffCommand implements Callable<Integer> {
-    /** The scripts that start this program tell their own path by it. */
-    private static final String PROGRAM_PROPERTY = "stator.program";
-
     private static final int SEEDS = 1_000_000;
 
     private final PrintStream out;
@@ -38,14 +32,7 @@ final class PowerOffCommand implements Callable<Integer> {
                     .paramLabel("N")
                     .description("Of the faults and the load. By default another one each time.")
                     .build();
-    private final OptionSpec directory =
-            OptionSpec.builder("--dir")
-                    .type(Path.class)
-                    .paramLabel("DIR")
-                    .description(
-                            "An empty directory for data and logs, which stay there. By default a temporary"
-                                    + " one, which stays if something is found.")
-                    .build();
+    private final ClusterDirectory directory = new ClusterDirectory();
     private final OptionSpec omitLogSync =
             OptionSpec.builder("--omit-log-sync")
                     .type(boolean.class)
@@ -63,7 +50,7 @@ final class PowerOffCommand implements Callable<Integer> {
         spec.mixinStandardHelpOptions(true)
                 .addOption(cuts)
                 .addOption(seed)
-                .addOption(directory)
+                .addOption(directory.option())
                 .addOption(omitLogSync);
         spec.usageMessage()
                 .sortOptions(false)
@@ -85,20 +72,16 @@ final class PowerOffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path given = directory.getValue();
-        if (given != null && Files.exists(given) && !isEmpty(given)) {
-            throw new ParameterException(spec.commandLine(), given + " is not an empty directory");
-        }
+        directory.check(spec.commandLine());
         if (cuts.<Integer>getValue() < 1) {
             throw new ParameterException(spec.commandLine(), "--cuts is at least 1");
         }
-        String program = System.getProperty(PROGRAM_PROPERTY, "stator");
-        prepare(program);
-        Path used = given == null ? Files.createTempDirectory("stator-poweroff-") : given;
+        List<String> program = ClusterDirectory.preparedProgram();
+        Path used = directory.choose("stator-poweroff-");
         Long chosen = seed.getValue();
         PowerOffPlan plan =
                 new PowerOffPlan(
-                        List.of(program),
+                        program,
                         used,
                         chosen == null ? ThreadLocalRandom.current().nextInt(SEEDS) : chosen,
                         cuts.getValue(),
@@ -123,37 +106,7 @@ final class PowerOffCommand implements Callable<Integer> {
         if (result.finding().isPresent()) {
             return ToolsCommand.FAILED;
         }
-        if (given == null) {
-            delete(used);
-        }
+        directory.deleteIfTemporary(used);
         return ToolsCommand.OK;
-    }
-
-    /**
-     * In a source checkout the first start builds the server, which takes longer than a test waits.
-     */
-    private static void prepare(String program) throws IOException, InterruptedException {
-        Process process =
-                new ProcessBuilder(program, "--version")
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        if (process.waitFor() != 0) {
-            throw new IOException(program + " does not start");
-        }
-    }
-
-    private static boolean isEmpty(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory, 1)) {
-            return Files.isDirectory(directory) && files.count() == 1;
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 }

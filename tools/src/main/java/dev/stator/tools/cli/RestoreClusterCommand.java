@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.WaitingClient;
 import dev.stator.tools.json.Json;

@@ -1,5 +1,6 @@
 package dev.stator.tools.cli;
 
+import dev.stator.tools.admin.AdminClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

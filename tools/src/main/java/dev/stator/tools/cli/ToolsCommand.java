@@ -65,6 +65,7 @@ public final class ToolsCommand {
                         .addSubcommand("fuzz", new CommandLine(new FuzzCommand(out, err).spec()))
                         .addSubcommand(
                                 "poweroff-test", new CommandLine(new PowerOffCommand(out).spec()))
+                        .addSubcommand("gameday", new CommandLine(new GameDayCommand(out).spec()))
                         .addSubcommand(
                                 "bare-server", new CommandLine(new BareServerCommand(out).spec()))
                         .addSubcommand(

@@ -1,6 +1,7 @@
 package dev.stator.tools.cli;
 
 import dev.stator.interchange.canary.Connection;
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.canary.CanaryRun;
 import dev.stator.tools.canary.EndpointTally;

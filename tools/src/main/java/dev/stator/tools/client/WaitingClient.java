@@ -35,7 +35,7 @@ public final class WaitingClient implements AutoCloseable {
     private final Credentials credentials;
     private final RequestSigner signer;
     private final int timeoutSeconds;
-    private final Line line = new Line();
+    private volatile Line line = new Line();
 
     /** Uses that loop, which stays its owner's. */
     public WaitingClient(ClientLoop loop, Endpoint endpoint, Credentials credentials) {
@@ -100,7 +100,8 @@ public final class WaitingClient implements AutoCloseable {
     private Response send(String operation, byte[] body) throws IOException, InterruptedException {
         CompletableFuture<Response> response = new CompletableFuture<>();
         Call call = new Call(operation, body, endpoint.address(), response);
-        loop.thread().execute(() -> line.begin(call));
+        Line used = line;
+        loop.thread().execute(() -> used.begin(call));
         try {
             return response.get(timeoutSeconds, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
@@ -110,7 +111,7 @@ public final class WaitingClient implements AutoCloseable {
                     ? new ConnectException(problem)
                     : new IOException(problem, e);
         } catch (TimeoutException e) {
-            loop.thread().execute(line::abandon);
+            close();
             throw new IOException(describe("no answer in " + timeoutSeconds + " s"), e);
         }
     }
@@ -122,12 +123,17 @@ public final class WaitingClient implements AutoCloseable {
     @Override
     public void close() {
         loop.thread().execute(line::abandon);
+        line = new Line();
     }
 
-    /** All that happens on the loop's thread. */
+    /**
+     * All that happens on the loop's thread. An abandoned line is never used again, so the late
+     * events of its connection cannot end or answer another call.
+     */
     private final class Line implements ApiConnection.Owner {
         private @Nullable ApiConnection open;
         private @Nullable Call waiting;
+        private boolean isAbandoned;
 
         void begin(Call call) {
             waiting = call;
@@ -139,6 +145,7 @@ public final class WaitingClient implements AutoCloseable {
         }
 
         void abandon() {
+            isAbandoned = true;
             waiting = null;
             if (open != null) {
                 open.abandon("TimeOut");
@@ -148,6 +155,10 @@ public final class WaitingClient implements AutoCloseable {
 
         @Override
         public void idle(ApiConnection connection) {
+            if (isAbandoned) {
+                connection.close();
+                return;
+            }
             boolean isNew = open == null;
             open = connection;
             if (isNew && waiting != null) {
@@ -186,7 +197,7 @@ public final class WaitingClient implements AutoCloseable {
 
         @Override
         public void closed(ApiConnection connection) {
-            // One that was abandoned is told of later, when another may be open.
+            // One that has failed may be told of later, when another is open.
             if (open == connection || open == null) {
                 open = null;
                 end(new ConnectException(connection.refusal()));

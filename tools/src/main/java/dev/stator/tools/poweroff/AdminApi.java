@@ -1,5 +1,7 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.Node;
 import dev.stator.tools.report.GroupPage;
 import dev.stator.tools.report.Health;
 import dev.stator.tools.report.NodePage;

@@ -1,16 +1,22 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.cluster.CuttableNetwork;
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.LocalCluster;
+import dev.stator.tools.cluster.Node;
+import dev.stator.tools.cluster.NodeProcesses;
+import dev.stator.tools.cluster.Place;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
-/** The running cluster, and the wait for what must come about in it once faults stop. */
-record Cluster(NodeProcesses nodes, CuttableNetwork network, ClientLoop loop, Traffic traffic) {
-    /** For a start on a machine under strain, and for the recovery after it. */
-    private static final long RECOVERY_SECONDS_MAX = 180;
-
-    private static final long PAUSE_MILLIS = 100;
+/** The cluster of a run, with its clients. */
+record Cluster(LocalCluster local, ClientLoop loop, Traffic traffic) {
+    static final List<Place> FOUNDERS =
+            List.of(new Place("alpha", "a"), new Place("beta", "b"), new Place("gamma", "g"));
+    static final List<String> SPARE_NAMES = List.of("delta");
+    static final List<String> ZONES = FOUNDERS.stream().map(Place::zone).toList();
 
     /** One look at the cluster, through one node. */
     interface Look {
@@ -19,43 +25,24 @@ record Cluster(NodeProcesses nodes, CuttableNetwork network, ClientLoop loop, Tr
                 throws FindingException, IOException, InterruptedException;
     }
 
-    /** Ends all faults. */
-    void bringBack() throws IOException, InterruptedException {
-        network.heal();
-        nodes.bringBack();
+    NodeProcesses nodes() {
+        return local.nodes();
     }
 
-    /**
-     * Looks until there is no flaw. Where one stays, or a node or client fails meanwhile, that is a
-     * finding.
-     *
-     * @param otherwise begins the finding
-     */
+    CuttableNetwork network() {
+        return local.network();
+    }
+
+    /** As {@link LocalCluster#await}; a client that fails meanwhile is a finding too. */
     void await(String otherwise, Node through, Look look)
             throws FindingException, IOException, InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RECOVERY_SECONDS_MAX);
         try (NodeClient client = new NodeClient(loop, through.endpoint())) {
-            for (Optional<String> flaw = look(client, look);
-                    flaw.isPresent();
-                    flaw = look(client, look)) {
-                if (System.nanoTime() - endNanos >= 0) {
-                    throw new FindingException(
-                            "%s, %d s after the last fault: %s"
-                                    .formatted(otherwise, RECOVERY_SECONDS_MAX, flaw.get()));
-                }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            }
-        }
-    }
-
-    private Optional<String> look(NodeClient client, Look look)
-            throws FindingException, IOException, InterruptedException {
-        nodes.checkRunning();
-        traffic.check();
-        try {
-            return look.flaw(client);
-        } catch (IOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            local.await(
+                    otherwise,
+                    () -> {
+                        traffic.check();
+                        return look.flaw(client);
+                    });
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.stator.interchange.json.TypedValues;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemForm;
+import dev.stator.tools.cluster.FindingException;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;

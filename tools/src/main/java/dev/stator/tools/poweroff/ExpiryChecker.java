@@ -2,6 +2,7 @@ package dev.stator.tools.poweroff;
 
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.cluster.FindingException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

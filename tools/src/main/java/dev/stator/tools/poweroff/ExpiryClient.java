@@ -1,6 +1,7 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.cluster.FindingException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -3,6 +3,8 @@ package dev.stator.tools.poweroff;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.Node;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

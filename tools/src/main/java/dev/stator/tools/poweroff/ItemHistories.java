@@ -8,6 +8,7 @@ import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
 import dev.stator.model.history.LinearizabilityChecker;
 import dev.stator.model.history.LinearizabilityChecker.Result;
+import dev.stator.tools.cluster.FindingException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,7 +59,7 @@ final class MemberChanges {
     }
 
     private Node join() throws IOException {
-        joinedZone = any(Node.ZONES);
+        joinedZone = any(Cluster.ZONES);
         Node node = cluster.nodes().join(joinedZone);
         log.accept(node.name() + " joins in zone " + joinedZone);
         return node;

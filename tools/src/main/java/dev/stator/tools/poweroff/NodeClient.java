@@ -6,6 +6,7 @@ import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import dev.stator.tools.client.WaitingClient;
+import dev.stator.tools.cluster.FindingException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.Set;

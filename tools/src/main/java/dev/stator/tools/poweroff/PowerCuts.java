@@ -1,5 +1,7 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,7 +49,7 @@ final class PowerCuts {
     void cut() throws FindingException, IOException, InterruptedException {
         int count = Math.min(nextOfDeck(), cluster.nodes().members().size());
         if (cluster.nodes().membersOn().size() < count) {
-            cluster.bringBack();
+            cluster.local().bringBack();
             progress.awaitMore(random.nextInt(100), random.nextInt(10_000));
         }
         List<Node> on = new ArrayList<>(cluster.nodes().membersOn());
@@ -57,12 +59,7 @@ final class PowerCuts {
         }
         Collections.shuffle(on, new Random(random.nextLong()));
         List<Node> chosen = on.subList(0, count);
-        if (random.nextBoolean()) {
-            // A machine without power ends no connections.
-            chosen.forEach(node -> cluster.network().isolate(node.number()));
-        }
-        cluster.nodes().checkRunning();
-        cluster.nodes().powerOff(chosen);
+        cluster.local().cutPower(chosen, random.nextBoolean());
         cuts++;
         nodesCut += count;
         log.accept(

@@ -1,6 +1,10 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.cluster.ClusterSetup;
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.LocalCluster;
+import dev.stator.tools.cluster.Node;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +29,8 @@ public final class PowerOffRun {
     private final Consumer<String> log;
     private final SplittableRandom random;
     private final Checkers checkers = new Checkers();
-    private final Progress progress = new Progress(Node.NAMES.size());
+    private final Progress progress =
+            new Progress(Cluster.FOUNDERS.size() + Cluster.SPARE_NAMES.size());
     private final Traffic traffic;
     private final Cluster cluster;
     private final PowerCuts power;
@@ -34,16 +39,12 @@ public final class PowerOffRun {
     private String streamArn = "";
 
     private PowerOffRun(
-            PowerOffPlan plan,
-            CuttableNetwork network,
-            NodeProcesses nodes,
-            ClientLoop loop,
-            Consumer<String> log) {
+            PowerOffPlan plan, LocalCluster local, ClientLoop loop, Consumer<String> log) {
         this.plan = plan;
         this.log = log;
         random = new SplittableRandom(plan.seed());
         traffic = new Traffic(loop, checkers, progress, random.split());
-        cluster = new Cluster(nodes, network, loop, traffic);
+        cluster = new Cluster(local, loop, traffic);
         power = new PowerCuts(cluster, progress, random.split(), log);
         changes = new MemberChanges(cluster, random.split(), log);
         splits = new Splits(cluster, plan.cuts(), log);
@@ -56,11 +57,17 @@ public final class PowerOffRun {
      */
     public static PowerOffResult run(PowerOffPlan plan, Consumer<String> log)
             throws IOException, InterruptedException {
-        try (CuttableNetwork network = new CuttableNetwork(Node.NAMES.size());
-                NodeProcesses nodes = new NodeProcesses(plan, network);
+        ClusterSetup setup =
+                new ClusterSetup(
+                        plan.program(),
+                        plan.directory(),
+                        Cluster.FOUNDERS,
+                        Cluster.SPARE_NAMES,
+                        List.of(),
+                        plan.syncsLog() ? List.of() : List.of("-Dstator.logSync=omitted"));
+        try (LocalCluster local = new LocalCluster(setup);
                 ClientLoop loop = new ClientLoop()) {
-            Runtime.getRuntime().addShutdownHook(new Thread(nodes::close)); // For Ctrl-C.
-            return new PowerOffRun(plan, network, nodes, loop, log).run();
+            return new PowerOffRun(plan, local, loop, log).run();
         }
     }
 
@@ -97,7 +104,7 @@ public final class PowerOffRun {
     }
 
     private void begin() throws FindingException, IOException, InterruptedException {
-        cluster.bringBack();
+        cluster.local().bringBack();
         cluster.await(
                 "the cluster does not serve",
                 anyNode(),
@@ -126,7 +133,7 @@ public final class PowerOffRun {
         for (int i = 0; i < cuts; i++) {
             power.cut();
         }
-        cluster.bringBack();
+        cluster.local().bringBack();
         awaitWrites(cluster.nodes().members());
         // Lost writes are looked for first, because a drain or split that was lost takes a timeout.
         Inspection inspection = new Inspection(cluster, checkers, reader);

@@ -1,5 +1,7 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.Node;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,5 +1,6 @@
 package dev.stator.tools.poweroff;
 
+import dev.stator.tools.cluster.FindingException;
 import java.io.IOException;
 import java.util.List;
 

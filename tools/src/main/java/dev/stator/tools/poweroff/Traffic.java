@@ -1,6 +1,8 @@
 package dev.stator.tools.poweroff;
 
 import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.cluster.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

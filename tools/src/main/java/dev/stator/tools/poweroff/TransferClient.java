@@ -3,6 +3,7 @@ package dev.stator.tools.poweroff;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.cluster.FindingException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

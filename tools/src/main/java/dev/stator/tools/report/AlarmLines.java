@@ -64,7 +64,8 @@ public record AlarmLines(Json answer) {
         return String.join(System.lineSeparator(), lines);
     }
 
-    private static String title(Json alarm) {
+    /** Returns the name, the subject and the node of an alarm. */
+    public static String title(Json alarm) {
         String subject = alarm.member("Subject").text();
         return "%s%s on node %s"
                 .formatted(

@@ -19,6 +19,13 @@ class ToolsCommandTest {
                 "admin nodes -V        | 0 | stator (built from source)",
                 "help import           | 0 | Usage: stator import",
                 "help admin nodes      | 0 | Usage: stator admin nodes",
+                "gameday --list        | 0 | cold-restart  All nodes lose",
+                "gameday zone-lots     | 2 | (did you mean 'zone-lost'?)",
+                "gameday hot-key hot-key | 2 | 'hot-key' is named twice",
+                "gameday --hold 0      | 2 | --hold is from 1 to 300",
+                "gameday --report src  | 2 | --report names a directory",
+                "gameday --report no/such.html | 2 | --report cannot be written",
+                "gameday --dir src     | 2 | src is not an empty directory",
                 "admin ndoes           | 2 | (did you mean 'nodes'?)",
                 "export --tabel people | 2 | (did you mean '--table'?)",
                 "export --table t --ouptut=f | 2 | (did you mean '--output'?)"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.model.Item;
 import dev.stator.model.history.ItemKey;
+import dev.stator.tools.cluster.FindingException;
 import org.junit.jupiter.api.Test;
 
 class ExpiryCheckerTest {

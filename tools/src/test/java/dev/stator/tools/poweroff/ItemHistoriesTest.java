@@ -8,6 +8,7 @@ import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.history.ItemOperation;
 import dev.stator.model.history.ItemOutcome;
+import dev.stator.tools.cluster.FindingException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;

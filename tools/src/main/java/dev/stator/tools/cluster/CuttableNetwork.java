@@ -1,4 +1,4 @@
-package dev.stator.tools.poweroff;
+package dev.stator.tools.cluster;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +19,7 @@ import java.util.List;
  * <p>Node {@code i} listens at 127.0.9.(i+1); node {@code j} reaches it at 127.0.(10+j).(i+1), at
  * the same port. At 127.0.0.1 a connection of anybody could take the port while a node is away.
  */
-final class CuttableNetwork implements AutoCloseable {
+public final class CuttableNetwork implements AutoCloseable {
     private static final String NODES = "127.0.9.";
     private static final int FIRST_SENDER = 10;
     private static final int CONNECTIONS_WAITING_MAX = 64;
@@ -180,12 +180,12 @@ final class CuttableNetwork implements AutoCloseable {
     }
 
     /** Lets nothing through any more from one node to another. */
-    synchronized void cut(int from, int to) {
+    public synchronized void cut(int from, int to) {
         cut[from][to] = true;
     }
 
     /** Cuts a node off from all others, in both directions. */
-    synchronized void isolate(int node) {
+    public synchronized void isolate(int node) {
         for (int other = 0; other < nodes; other++) {
             cut[node][other] = true;
             cut[other][node] = true;

@@ -1,4 +1,4 @@
-package dev.stator.tools.cli;
+package dev.stator.tools.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 
 /** Calls the operations of operators at one node. */
-record AdminClient(WaitingClient client) {
+public record AdminClient(WaitingClient client) {
     private static final String OPERATIONS = "StatorAdmin_20261221.";
     private static final int SERVER_ERROR = 500;
 
@@ -22,7 +22,7 @@ record AdminClient(WaitingClient client) {
     private static final int WANTED_MAX = 1_000;
 
     /** The node has waited in vain for the control plane, which needs a quorum to answer. */
-    static final class NoQuorumException extends IOException {
+    public static final class NoQuorumException extends IOException {
         private static final long serialVersionUID = 1L;
 
         NoQuorumException(String message) {
@@ -31,26 +31,26 @@ record AdminClient(WaitingClient client) {
     }
 
     /** The node has refused the call itself, as for a wrong key: to ask again does not help. */
-    static final class RefusedCallException extends IOException {
+    public static final class RefusedCallException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        RefusedCallException(String message) {
+        public RefusedCallException(String message) {
             super(message);
         }
     }
 
     /** Returns a text as JSON. */
-    static String quoted(String text) {
+    public static String quoted(String text) {
         return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 
     /** Returns the body of a request for the page behind a group. */
-    static String startAfter(String group) {
+    public static String startAfter(String group) {
         return "{\"StartAfter\":%s}".formatted(quoted(group));
     }
 
     /** Returns the answer as JSON. */
-    String ask(String operation, String body) throws IOException, InterruptedException {
+    public String ask(String operation, String body) throws IOException, InterruptedException {
         WaitingClient.Response response = client.call(OPERATIONS + operation, body.getBytes(UTF_8));
         if (!response.isSuccess()) {
             String problem = response.errorType() + ": " + response.message();
@@ -67,7 +67,7 @@ record AdminClient(WaitingClient client) {
     /**
      * Returns the nodes as the asked one hears them; empty where its version does not tell that.
      */
-    Optional<String> nodesAsHeard() throws IOException, InterruptedException {
+    public Optional<String> nodesAsHeard() throws IOException, InterruptedException {
         try {
             return Optional.of(ask("ListNodes", "{\"WithoutControlPlane\":true}"))
                     .filter(answer -> NodePage.of(answer).heardBy().isPresent());
@@ -83,7 +83,7 @@ record AdminClient(WaitingClient client) {
      *     exceed
      * @param checksFiles whether the nodes are to check their own files now
      */
-    ScrubTable scrubs(Map<String, Long> wanted, boolean checksFiles)
+    public ScrubTable scrubs(Map<String, Long> wanted, boolean checksFiles)
             throws IOException, InterruptedException {
         ScrubTable all = new ScrubTable();
         Iterator<Map.Entry<String, Long>> left = wanted.entrySet().iterator();
@@ -131,7 +131,7 @@ record AdminClient(WaitingClient client) {
         }
     }
 
-    Health health() throws IOException, InterruptedException {
+    public Health health() throws IOException, InterruptedException {
         try {
             Health health = Health.of(NodePage.of(ask("ListNodes", "{}")));
             Optional<String> after = Optional.of("0");

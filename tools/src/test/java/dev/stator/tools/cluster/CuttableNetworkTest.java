@@ -1,4 +1,4 @@
-package dev.stator.tools.poweroff;
+package dev.stator.tools.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

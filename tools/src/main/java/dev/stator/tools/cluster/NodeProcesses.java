@@ -1,10 +1,11 @@
-package dev.stator.tools.poweroff;
+package dev.stator.tools.cluster;
 
 import dev.stator.tools.client.Endpoint;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,13 +24,13 @@ import java.util.stream.Stream;
  * The members of the cluster and their processes. These lose with their end what they have not
  * synced ({@code -Dstator.unsynced=lost}), so SIGKILL cuts their power.
  */
-final class NodeProcesses implements AutoCloseable {
+public final class NodeProcesses implements AutoCloseable {
     /** Taken by every Java program, whatever script starts it. */
     private static final String JAVA_OPTIONS = "JDK_JAVA_OPTIONS";
 
     private static final int EXIT_SECONDS_MAX = 60;
 
-    private final PowerOffPlan plan;
+    private final ClusterSetup setup;
     private final NodeFiles files;
     private final List<Endpoint> endpoints = new ArrayList<>();
 
@@ -41,49 +42,54 @@ final class NodeProcesses implements AutoCloseable {
     private final Set<Node> paused = new HashSet<>();
     private boolean closed;
 
-    /** Prepares one node in each zone; none has power yet. */
-    NodeProcesses(PowerOffPlan plan, CuttableNetwork network) throws IOException {
-        this.plan = plan;
-        files = new NodeFiles(Files.createDirectories(plan.directory()), network);
-        for (int number = 0; number < Node.NAMES.size(); number++) {
+    /** Prepares the founders; none has power yet. */
+    NodeProcesses(ClusterSetup setup, CuttableNetwork network) throws IOException {
+        this.setup = setup;
+        Files.createDirectories(setup.directory());
+        files = new NodeFiles(setup, network);
+        for (int number = 0; number < setup.names().size(); number++) {
             String http = CuttableNetwork.address(number) + ":" + CuttableNetwork.freePort(number);
-            endpoints.add(new Endpoint(Node.NAMES.get(number), URI.create("http://" + http)));
+            endpoints.add(new Endpoint(setup.names().get(number), URI.create("http://" + http)));
         }
         List<Node> founders =
-                IntStream.range(0, Node.ZONES.size())
+                IntStream.range(0, setup.founders().size())
                         .mapToObj(number ->
-                                new Node(number, Node.ZONES.get(number), endpoints.get(number)))
+                                new Node(
+                                        number,
+                                        setup.founders().get(number),
+                                        endpoints.get(number)))
                         .toList();
         Path configuration = files.writeConfiguration("cluster", founders);
         founders.forEach(node -> members.put(node, List.of("--config", configuration.toString())));
     }
 
-    synchronized List<Node> members() {
+    public synchronized List<Node> members() {
         return List.copyOf(members.keySet());
     }
 
     /** Returns the members that have power, although they may be paused. */
-    synchronized List<Node> membersOn() {
+    public synchronized List<Node> membersOn() {
         return members.keySet().stream().filter(processes::containsKey).toList();
     }
 
     /** Starts one more node with {@code --join}. */
-    synchronized Node join(String zone) throws IOException {
+    public synchronized Node join(String zone) throws IOException {
         int number =
-                IntStream.range(0, Node.NAMES.size())
+                IntStream.range(0, endpoints.size())
                         .filter(free ->
                                 members.keySet().stream()
                                         .noneMatch(member -> member.number() == free))
                         .findFirst()
                         .orElseThrow();
-        Node node = new Node(number, zone, endpoints.get(number));
+        Node node =
+                new Node(number, new Place(setup.names().get(number), zone), endpoints.get(number));
         members.put(node, List.of());
         startEmpty(node, List.of("--join"));
         return node;
     }
 
     /** Cuts the power of a node, and starts it on an empty directory. */
-    synchronized void wipe(Node node) throws IOException, InterruptedException {
+    public synchronized void wipe(Node node) throws IOException, InterruptedException {
         powerOff(List.of(node));
         files.deleteData(node);
         startEmpty(node, List.of("--join", "--disk-replaced"));
@@ -99,15 +105,19 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     /** Ends a node for good. */
-    synchronized void retire(Node node) throws IOException, InterruptedException {
+    public synchronized void retire(Node node) throws IOException, InterruptedException {
         powerOff(List.of(node));
         files.deleteData(node);
         members.remove(node);
     }
 
-    /** Lets all members run: those without power are started, and those that stand still go on. */
+    /**
+     * Lets all members run: those without power start, those that stand still go on, and slow disks
+     * become fast.
+     */
     synchronized void bringBack() throws IOException, InterruptedException {
         for (Node node : members()) {
+            Files.deleteIfExists(files.slowDisk(node));
             if (paused.remove(node)) {
                 signal(node, "-CONT");
             } else if (!processes.containsKey(node)) {
@@ -120,7 +130,7 @@ final class NodeProcesses implements AutoCloseable {
         if (closed) {
             return;
         }
-        List<String> command = new ArrayList<>(plan.program());
+        List<String> command = new ArrayList<>(setup.program());
         command.addAll(List.of("node", "--name", node.name()));
         command.addAll(Objects.requireNonNull(members.get(node)));
         ProcessBuilder builder =
@@ -130,10 +140,11 @@ final class NodeProcesses implements AutoCloseable {
         Map<String, String> environment = builder.environment();
         environment.put(
                 JAVA_OPTIONS,
-                "%s -Xmx512m -Dstator.unsynced=lost %s \"-Djdk.net.hosts.file=%s\""
+                "%s -Xmx512m -Dstator.unsynced=lost %s \"-Dstator.slowDisk=%s\" \"-Djdk.net.hosts.file=%s\""
                         .formatted(
                                 environment.getOrDefault(JAVA_OPTIONS, ""),
-                                plan.syncsLog() ? "" : "-Dstator.logSync=omitted",
+                                String.join(" ", setup.javaOptions()),
+                                files.slowDisk(node),
                                 files.writeHosts(node))
                         .strip());
         processes.put(node, builder.start());
@@ -153,9 +164,21 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     /** Lets a node stand still; its connections stay open. */
-    synchronized void pause(Node node) throws IOException, InterruptedException {
+    public synchronized void pause(Node node) throws IOException, InterruptedException {
         signal(node, "-STOP");
         paused.add(node);
+    }
+
+    /** Lets each sync of a node's WAL and of its other own files wait. RocksDB is not slowed. */
+    public void slowDown(Node node, long syncMillis) throws IOException {
+        Path control = files.slowDisk(node);
+        Path whole = Files.writeString(control.resolveSibling("slow.new"), syncMillis + "\n");
+        Files.move(whole, control, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns how many syncs of a node have waited since {@link #slowDown}, as the node tells. */
+    public int slowSyncs(Node node) throws IOException {
+        return Files.readAllLines(files.slowDisk(node)).size() - 1;
     }
 
     private void signal(Node node, String signal) throws IOException, InterruptedException {
@@ -166,7 +189,7 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     /** Fails if a node has ended that nobody has ended. */
-    synchronized void checkRunning() throws FindingException, IOException {
+    public synchronized void checkRunning() throws FindingException, IOException {
         for (Map.Entry<Node, Process> running : processes.entrySet()) {
             if (!running.getValue().isAlive()) {
                 List<String> lines = Files.readAllLines(files.log(running.getKey()));
@@ -185,6 +208,13 @@ final class NodeProcesses implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         processes.values().forEach(Process::destroyForcibly);
+        // The caller may delete their files next.
+        processes
+                .values()
+                .forEach(process ->
+                        process.onExit()
+                                .completeOnTimeout(process, EXIT_SECONDS_MAX, TimeUnit.SECONDS)
+                                .join());
         processes.clear();
     }
 }

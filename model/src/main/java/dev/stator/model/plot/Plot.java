@@ -1,12 +1,12 @@
-package dev.stator.simulator.capacity;
+package dev.stator.model.plot;
 
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** A chart of write units a second over time, as SVG. */
-final class Plot {
+/** A chart of values over time, as SVG. */
+public final class Plot {
     private static final int WIDTH = 640;
     private static final int HEIGHT = 280;
     private static final int LEFT = 70;
@@ -17,7 +17,7 @@ final class Plot {
     private static final int LETTER_WIDTH = 7;
 
     /** The colours differ for readers who cannot tell red from green. */
-    enum Pen {
+    public enum Pen {
         OFFERED("stroke=\"#999\""),
         SERVED("stroke=\"#0072b2\" stroke-width=\"2\""),
         OTHER("stroke=\"#d55e00\" stroke-width=\"2\""),
@@ -32,17 +32,25 @@ final class Plot {
 
     private record Line(String label, Pen pen, List<Double> values) {}
 
-    private final String title;
-    private final List<Line> lines = new ArrayList<>();
-    private int seconds;
-    private double highest;
+    private record Shade(double fromSeconds, double toSeconds) {}
 
-    Plot(String title) {
-        this.title = title;
+    private final String title;
+    private final String unit;
+    private final List<Shade> shades = new ArrayList<>();
+    private final List<Line> lines = new ArrayList<>();
+    private int seconds = 1;
+    private double highest = 1;
+
+    /**
+     * @param unit of the values
+     */
+    public Plot(String title, String unit) {
+        this.title = escaped(title);
+        this.unit = escaped(unit);
     }
 
     /** Adds a line with one value for each second. */
-    Plot line(String label, Pen pen, double[] values) {
+    public Plot line(String label, Pen pen, double[] values) {
         lines.add(new Line(label, pen, Arrays.stream(values).boxed().toList()));
         seconds = Math.max(seconds, values.length);
         highest = Math.max(highest, Arrays.stream(values).max().orElse(0));
@@ -50,22 +58,49 @@ final class Plot {
     }
 
     /** Adds a constant limit, as long as the lines so far. */
-    Plot limit(String label, double value) {
+    public Plot limit(String label, double value) {
         double[] values = new double[seconds];
         Arrays.fill(values, value);
         return line(label, Pen.LIMIT, values);
     }
 
-    String toSvg() {
+    /** Shades a time behind the lines. */
+    public Plot shade(double fromSeconds, double toSeconds) {
+        shades.add(new Shade(fromSeconds, toSeconds));
+        return this;
+    }
+
+    /** Returns a text as it is written in SVG or HTML, also in a quoted attribute. */
+    public static String escaped(String text) {
+        return text.replace("&", "&amp;")
+                .replace("<", "&lt;")
+                .replace(">", "&gt;")
+                .replace("\"", "&quot;");
+    }
+
+    public String toSvg() {
         StringBuilder svg = new StringBuilder();
         add(
                 svg,
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\"",
                 WIDTH,
                 HEIGHT);
+        add(svg, " viewBox=\"0 0 %d %d\"", WIDTH, HEIGHT);
         add(svg, " font-family=\"sans-serif\" font-size=\"12\"><title>%s</title>", title);
         add(svg, "<rect width=\"%d\" height=\"%d\" fill=\"#fff\"/>", WIDTH, HEIGHT);
         add(svg, "<text x=\"%d\" y=\"20\" font-weight=\"bold\">%s</text>", LEFT, title);
+        for (Shade shade : shades) {
+            int left = x(Math.min(shade.fromSeconds(), seconds));
+            int right = Math.max(left + 1, x(Math.min(shade.toSeconds(), seconds)));
+            add(
+                    svg,
+                    "<path d=\"M%d %dH%dV%dH%dz\" fill=\"#fdeedd\"/>",
+                    left,
+                    TOP,
+                    right,
+                    BOTTOM,
+                    left);
+        }
         drawAxes(svg);
         int legendX = LEFT;
         for (Line line : lines) {
@@ -76,7 +111,7 @@ final class Plot {
             String pen = line.pen().attributes;
             add(svg, "<polyline fill=\"none\" %s points=\"%s\"/>", pen, points.toString().strip());
             add(svg, "<path d=\"M%d 38h20\" %s/>", legendX, pen);
-            add(svg, "<text x=\"%d\" y=\"42\">%s</text>", legendX + 25, line.label());
+            add(svg, "<text x=\"%d\" y=\"42\">%s</text>", legendX + 25, escaped(line.label()));
             legendX += 40 + LETTER_WIDTH * line.label().length();
         }
         add(svg, "%s", "</svg>");
@@ -95,7 +130,7 @@ final class Plot {
         }
         add(svg, label, (LEFT + RIGHT) / 2, HEIGHT - 6, "middle", "seconds");
         add(svg, "%s", "<g transform=\"rotate(-90)\">");
-        add(svg, label + "</g>", -(TOP + BOTTOM) / 2, 12, "middle", "write units a second");
+        add(svg, label + "</g>", -(TOP + BOTTOM) / 2, 12, "middle", unit);
     }
 
     /** Returns 1, 2 or 5 times a power of ten. */

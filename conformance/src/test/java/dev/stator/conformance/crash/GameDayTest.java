@@ -1,0 +1,58 @@
+package dev.stator.conformance.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.tools.gameday.Check;
+import dev.stator.tools.gameday.GameDay;
+import dev.stator.tools.gameday.GameDayPlan;
+import dev.stator.tools.gameday.GameDayResult;
+import dev.stator.tools.gameday.HtmlReport;
+import dev.stator.tools.gameday.Scenario;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A short run of {@code stator gameday}. The machine may be busy, so no time is judged. */
+class GameDayTest implements GameDay.Audience {
+    private final List<String> lines = new ArrayList<>();
+    private String report = "";
+
+    @Override
+    public void tell(String line) {
+        lines.add(line);
+    }
+
+    @Override
+    public void show(GameDayResult soFar) {
+        report = HtmlReport.of(soFar);
+    }
+
+    @Test
+    void aLostZoneIsDetectedAndComesBackWithoutALostWrite(@TempDir Path directory)
+            throws Exception {
+        GameDayPlan plan =
+                new GameDayPlan(
+                        ServerProgram.current(List.of()),
+                        directory,
+                        List.of(Scenario.ZONE_LOST),
+                        1);
+
+        List<Check> checks = GameDay.run(plan, this).results().getFirst().checks();
+
+        assertThat(checks).as("%s", lines).map(Check::measured).doesNotContain("never");
+        assertThat(checks)
+                .as("%s", lines)
+                .filteredOn(Check::isMet)
+                .map(Check::subject)
+                .contains("lost writes", "the fault took effect");
+        assertThat(report)
+                .contains(
+                        "power cut of",
+                        "the control plane has moved to",
+                        "detected: ",
+                        "the cluster is whole",
+                        "<polyline");
+    }
+}

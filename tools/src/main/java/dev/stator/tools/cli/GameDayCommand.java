@@ -1,0 +1,175 @@
+package dev.stator.tools.cli;
+
+import dev.stator.model.validation.Misspelling;
+import dev.stator.tools.gameday.GameDay;
+import dev.stator.tools.gameday.GameDayPlan;
+import dev.stator.tools.gameday.GameDayResult;
+import dev.stator.tools.gameday.HtmlReport;
+import dev.stator.tools.gameday.Scenario;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+
+/** {@code stator gameday}. */
+final class GameDayCommand implements Callable<Integer> {
+    private static final int HOLD_SECONDS_MAX = 300;
+
+    private final PrintStream out;
+    private final CommandSpec spec;
+    private final PositionalParamSpec names =
+            PositionalParamSpec.builder()
+                    .type(List.class)
+                    .auxiliaryTypes(String.class)
+                    .arity("0..*")
+                    .paramLabel("SCENARIO")
+                    .description("The scenarios to run, in this order. Default: all.")
+                    .build();
+    private final OptionSpec list =
+            OptionSpec.builder("--list")
+                    .type(boolean.class)
+                    .defaultValue("false")
+                    .description("Print the scenarios, and run none.")
+                    .build();
+    private final OptionSpec report =
+            OptionSpec.builder("--report")
+                    .type(Path.class)
+                    .paramLabel("FILE")
+                    .defaultValue("gameday.html")
+                    .description(
+                            "The report, which is written anew after each scenario. Default: gameday.html.")
+                    .build();
+    private final OptionSpec hold =
+            OptionSpec.builder("--hold")
+                    .type(Integer.class)
+                    .paramLabel("SECONDS")
+                    .defaultValue("15")
+                    .description(
+                            "For how long each fault lasts at least, from 1 to 300. Default: 15.")
+                    .build();
+    private final ClusterDirectory directory = new ClusterDirectory();
+
+    GameDayCommand(PrintStream out) {
+        this.out = out;
+        spec = CommandSpec.wrapWithoutInspection(this).name("gameday");
+    }
+
+    CommandSpec spec() {
+        spec.mixinStandardHelpOptions(true)
+                .addPositional(names)
+                .addOption(list)
+                .addOption(report)
+                .addOption(hold)
+                .addOption(directory.option());
+        spec.usageMessage()
+                .sortOptions(false)
+                .header("Runs named failures on a cluster of its own, and writes a report.", "")
+                .description(
+                        "Starts six nodes on this machine, at addresses of 127.0.0.0/8, and makes one fault after the"
+                                + " other while clients work. Measures what the clients see, and how long Stator takes to report"
+                                + " the fault and to recover. Checks that no acknowledged write is lost. All scenarios take"
+                                + " about six minutes. See docs/operate/game-days.md for the objectives.",
+                        "")
+                .footer(
+                        "",
+                        "Exit codes: 0 all objectives are met, 1 one is missed or the run failed, 2 wrong flags.",
+                        "");
+        return spec;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        List<Scenario> scenarios = scenarios();
+        if (list.<Boolean>getValue()) {
+            scenarios.forEach(
+                    scenario -> out.printf("%-14s%s%n", scenario.word(), scenario.story()));
+            return ToolsCommand.OK;
+        }
+        int holdSeconds = hold.getValue();
+        if (holdSeconds < 1 || holdSeconds > HOLD_SECONDS_MAX) {
+            throw wrong("--hold is from 1 to " + HOLD_SECONDS_MAX);
+        }
+        Path file = report.getValue();
+        checkWritable(file);
+        directory.check(spec.commandLine());
+        List<String> program = ClusterDirectory.preparedProgram();
+        Path used = directory.choose("stator-gameday-");
+        out.println("data and logs in " + used);
+        // An earlier report must not pass for that of a run that fails at its start.
+        Files.writeString(
+                file,
+                HtmlReport.of(
+                        new GameDayResult(scenarios, List.of(), "The cluster has not started.")));
+        GameDayResult result =
+                GameDay.run(new GameDayPlan(program, used, scenarios, holdSeconds), audience(file));
+        out.println(result.verdict() + "; the report is " + file);
+        if (!result.isMet()) {
+            return ToolsCommand.FAILED;
+        }
+        directory.deleteIfTemporary(used);
+        return ToolsCommand.OK;
+    }
+
+    private GameDay.Audience audience(Path file) {
+        long begunNanos = System.nanoTime();
+        return new GameDay.Audience() {
+            @Override
+            public void tell(String line) {
+                out.printf("%7.1f s  %s%n", (System.nanoTime() - begunNanos) / 1e9, line);
+            }
+
+            @Override
+            public void show(GameDayResult soFar) throws IOException {
+                Files.writeString(file, HtmlReport.of(soFar));
+            }
+        };
+    }
+
+    private List<Scenario> scenarios() {
+        Map<String, Scenario> known = new LinkedHashMap<>();
+        for (Scenario scenario : Scenario.values()) {
+            known.put(scenario.word(), scenario);
+        }
+        List<String> words = names.getValue();
+        if (words == null) {
+            return List.copyOf(known.values());
+        }
+        for (String word : words) {
+            if (!known.containsKey(word)) {
+                throw wrong(
+                        "there is no scenario '%s' (%s)"
+                                .formatted(
+                                        word,
+                                        Misspelling.meant(word, known.keySet())
+                                                .map(meant -> "did you mean '" + meant + "'?")
+                                                .orElse("--list names them")));
+            }
+            if (words.indexOf(word) != words.lastIndexOf(word)) {
+                throw wrong("the scenario '%s' is named twice".formatted(word));
+            }
+        }
+        return words.stream().map(known::get).toList();
+    }
+
+    private void checkWritable(Path file) {
+        Path parent = file.toAbsolutePath().getParent();
+        if (Files.isDirectory(file) || parent == null) {
+            throw wrong("--report names a directory: " + file);
+        }
+        if (!Files.isDirectory(parent) || !Files.isWritable(Files.exists(file) ? file : parent)) {
+            throw wrong("--report cannot be written: " + file);
+        }
+    }
+
+    private ParameterException wrong(String problem) {
+        return new ParameterException(spec.commandLine(), problem);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.stator.tools.cluster;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of processes on this machine, with the network between them. */
+public final class LocalCluster implements AutoCloseable {
+    /** For a start on a machine under strain, and for the recovery after it. */
+    private static final long RECOVERY_SECONDS_MAX = 180;
+
+    private static final long PAUSE_MILLIS = 100;
+
+    /** One look at the cluster. */
+    public interface Look {
+        /** Returns what is not right yet; an IOException says that too. */
+        Optional<String> flaw() throws FindingException, IOException, InterruptedException;
+    }
+
+    private final CuttableNetwork network;
+    private final NodeProcesses nodes;
+
+    /** Prepares the founders; none has power yet. */
+    public LocalCluster(ClusterSetup setup) throws IOException {
+        network = new CuttableNetwork(setup.names().size());
+        try {
+            nodes = new NodeProcesses(setup, network);
+        } catch (IOException e) {
+            network.close();
+            throw e;
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(nodes::close)); // For Ctrl-C.
+    }
+
+    public NodeProcesses nodes() {
+        return nodes;
+    }
+
+    public CuttableNetwork network() {
+        return network;
+    }
+
+    /**
+     * Cuts the power of these nodes at one moment.
+     *
+     * @param silently whether the other nodes' connections to them stay open, as they do when a
+     *     whole machine has no power
+     */
+    public void cutPower(Collection<Node> chosen, boolean silently)
+            throws FindingException, IOException, InterruptedException {
+        if (silently) {
+            chosen.forEach(node -> network.isolate(node.number()));
+        }
+        nodes.checkRunning();
+        nodes.powerOff(chosen);
+    }
+
+    /** Ends all faults. */
+    public void bringBack() throws IOException, InterruptedException {
+        network.heal();
+        nodes.bringBack();
+    }
+
+    /**
+     * Looks until there is no flaw. Where one stays, or a node fails meanwhile, that is a finding.
+     *
+     * @param otherwise begins the finding
+     */
+    public void await(String otherwise, Look look)
+            throws FindingException, IOException, InterruptedException {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RECOVERY_SECONDS_MAX);
+        for (Optional<String> flaw = flaw(look); flaw.isPresent(); flaw = flaw(look)) {
+            if (System.nanoTime() - endNanos >= 0) {
+                throw new FindingException(
+                        "%s, %d s after the last fault: %s"
+                                .formatted(otherwise, RECOVERY_SECONDS_MAX, flaw.get()));
+            }
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private Optional<String> flaw(Look look)
+            throws FindingException, IOException, InterruptedException {
+        nodes.checkRunning();
+        try {
+            return look.flaw();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Ends all processes. */
+    @Override
+    public void close() {
+        nodes.close();
+        network.close();
+    }
+}

@@ -1,0 +1,94 @@
+package dev.stator.tools.gameday;
+
+import dev.stator.tools.gameday.ScenarioResult.Further;
+import dev.stator.tools.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+/** The directory of the archive goes away, as a file system does that is no longer mounted. */
+final class ArchiveOutage implements Fault {
+    /** Several periods of uploads. */
+    private static final int SPOOL_AGE_SECONDS_MIN = 8;
+
+    private final Stage stage;
+    private final Path away;
+    private Instant returned = Instant.MIN;
+
+    ArchiveOutage(Stage stage) {
+        this.stage = stage;
+        away = stage.archive().resolveSibling("archive-away");
+    }
+
+    @Override
+    public void prepare() throws IOException, InterruptedException {
+        checkOver();
+    }
+
+    @Override
+    public String begin() throws IOException {
+        Files.move(stage.archive(), away);
+        // Nobody can create the directory anew while a file has its name.
+        Files.createFile(stage.archive());
+        return "the directory of the archive is moved away";
+    }
+
+    @Override
+    public String evidence() throws IOException, InterruptedException {
+        long seconds =
+                archive().member("Nodes").list().stream()
+                        .map(node -> node.member("SpoolAgeSeconds").text())
+                        .filter(age -> !age.isEmpty())
+                        .mapToLong(Long::parseLong)
+                        .max()
+                        .orElse(0);
+        if (seconds < SPOOL_AGE_SECONDS_MIN) {
+            throw new IOException("no change waits in a spool");
+        }
+        return "changes have waited in a spool for %d s".formatted(seconds);
+    }
+
+    @Override
+    public boolean isShownBy(Entry entry) {
+        return entry.isProblem("UPLOAD_FAILS") || entry.isProblem("ARCHIVIST_FAILS");
+    }
+
+    @Override
+    public String end() throws IOException {
+        returned = Instant.now();
+        Files.delete(stage.archive());
+        Files.move(away, stage.archive());
+        return "the directory is back";
+    }
+
+    @Override
+    public void checkOver() throws IOException, InterruptedException {
+        String latest = table().member("Latest").text();
+        if (latest.isEmpty() || Instant.parse(latest).isBefore(returned)) {
+            throw new IOException("the archive has not caught up");
+        }
+    }
+
+    @Override
+    public Further finish(long endMillis) throws IOException, InterruptedException {
+        int gaps = table().member("Gaps").list().size();
+        return new Further(
+                List.of(
+                        new Check(
+                                "gaps in the archive", "none", Integer.toString(gaps), gaps == 0)),
+                List.of());
+    }
+
+    private Json archive() throws IOException, InterruptedException {
+        return stage.operator().askAdmin("DescribeArchive", "{}");
+    }
+
+    private Json table() throws IOException, InterruptedException {
+        return archive().member("Tables").list().stream()
+                .filter(table -> table.member("Table").text().equals(Clients.TABLE))
+                .findAny()
+                .orElseThrow(() -> new IOException("the archive lacks the table"));
+    }
+}

@@ -1,0 +1,66 @@
+package dev.stator.tools.gameday;
+
+import dev.stator.tools.cluster.FindingException;
+import dev.stator.tools.gameday.Entry.Source;
+import dev.stator.tools.gameday.Observer.Report;
+import dev.stator.tools.gameday.ScenarioResult.Further;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What one scenario does to the cluster. {@link ScenarioRun} calls the methods in their order here,
+ * on one thread; only {@link #reports} is called by the observer. It repeats {@link #prepare},
+ * {@link #evidence}, {@link #checkOver} and {@link #finish} while they throw an IOException.
+ */
+interface Fault extends AutoCloseable {
+    /** Creates what the fault needs, before anything is measured. */
+    default void prepare() throws IOException, InterruptedException {}
+
+    /** Starts the clients of this fault that work in the calm times too. */
+    default void lead() {}
+
+    /** Makes the fault, and returns what it has done. */
+    String begin() throws FindingException, IOException, InterruptedException;
+
+    /** Returns what shows that the fault has taken effect. */
+    String evidence() throws IOException, InterruptedException;
+
+    /** Asks Stator a question of this fault alone. Each answer shows the fault. */
+    default List<Report> reports() throws IOException, InterruptedException {
+        return List.of();
+    }
+
+    /** Returns whether a report of Stator shows this fault. */
+    default boolean isShownBy(Entry entry) {
+        return entry.source() == Source.ADMIN;
+    }
+
+    /** Returns whether the fault lasts until it is detected and its time is over. */
+    default boolean isHeld() {
+        return true;
+    }
+
+    /** Ends the fault, and returns what it has done. */
+    String end() throws IOException, InterruptedException;
+
+    /** Fails while the fault has effects that the health check does not show. */
+    default void checkOver() throws IOException, InterruptedException {}
+
+    /** Returns whether leaderships go back to their nodes some time after the fault. */
+    default boolean movesLeaders() {
+        return false;
+    }
+
+    /**
+     * Restores the settings of the cluster, and returns what this fault has measured.
+     *
+     * @param endMillis when the clients stopped
+     */
+    default Further finish(long endMillis) throws IOException, InterruptedException {
+        return Further.NONE;
+    }
+
+    /** Stops its clients, also after a failure. */
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,21 @@
+package dev.stator.tools.gameday;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * What a game day does.
+ *
+ * @param program the command that {@code node --config FILE --name NAME} is added to
+ * @param directory of the nodes' data and logs; there must be none of an earlier run
+ * @param scenarios each at most once
+ * @param holdSeconds for how long each fault lasts at least. The warm-up and the calm time after a
+ *     fault are no longer
+ */
+public record GameDayPlan(
+        List<String> program, Path directory, List<Scenario> scenarios, int holdSeconds) {
+    public GameDayPlan {
+        program = List.copyOf(program);
+        scenarios = List.copyOf(scenarios);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.stator.tools.gameday;
+
+import java.util.List;
+
+/**
+ * What a game day has come to so far.
+ *
+ * @param results of the first of the planned scenarios
+ * @param setting when and on what it ran, for people
+ */
+public record GameDayResult(List<Scenario> planned, List<ScenarioResult> results, String setting) {
+    public GameDayResult {
+        results = List.copyOf(results);
+    }
+
+    /** Returns whether every planned scenario has run and has met its objectives. */
+    public boolean isMet() {
+        return notRun().isEmpty() && results.stream().allMatch(ScenarioResult::isMet);
+    }
+
+    public String verdict() {
+        return "%d of %d scenarios met their objectives%s"
+                .formatted(
+                        results.stream().filter(ScenarioResult::isMet).count(),
+                        planned.size(),
+                        notRun().isEmpty() ? "" : "; " + notRun().size() + " did not run");
+    }
+
+    List<Scenario> notRun() {
+        return planned.subList(results.size(), planned.size());
+    }
+}

@@ -1,0 +1,134 @@
+package dev.stator.tools.gameday;
+
+import dev.stator.tools.gameday.Observer.Report;
+import dev.stator.tools.gameday.ScenarioResult.Further;
+import dev.stator.tools.json.Json;
+import java.io.IOException;
+import java.util.List;
+
+/** Many clients increment one item of the clients' table. No increment may be lost. */
+final class HotKey implements Fault {
+    private static final String KEY = "hot";
+    private static final int CLIENTS = 64;
+
+    /** The key is hot once it gets so many times the calls of all other keys together. */
+    private static final int FACTOR_MIN = 3;
+
+    private static final String INCREMENT =
+            """
+            {"TableName":"%s","Key":{"pk":{"S":"%s"}},"UpdateExpression":"ADD hits :one",
+             "ExpressionAttributeValues":{":one":{"N":"1"}}}\
+            """
+                    .formatted(Clients.TABLE, KEY);
+
+    private final Stage stage;
+    private final Timeline timeline;
+    private final Flood flood;
+    private final Connections connections;
+
+    HotKey(Stage stage, Timeline timeline) {
+        this.stage = stage;
+        this.timeline = timeline;
+        flood = new Flood(timeline);
+        connections =
+                new Connections(
+                        stage.balancer(), Connections.USUAL_KEY, Connections.TIMEOUT_SECONDS);
+    }
+
+    @Override
+    public void prepare() throws IOException, InterruptedException {
+        countKeys("ENABLE");
+    }
+
+    private void countKeys(String action) throws IOException, InterruptedException {
+        stage.operator()
+                .ask(
+                        "UpdateContributorInsights",
+                        "{\"TableName\":\"%s\",\"ContributorInsightsAction\":\"%s\"}"
+                                .formatted(Clients.TABLE, action));
+    }
+
+    @Override
+    public String begin() {
+        flood.add(CLIENTS, 0, () -> connections.ask("UpdateItem", INCREMENT));
+        return "%d clients begin to increment the item '%s'".formatted(CLIENTS, KEY);
+    }
+
+    /** The key counts as found once it has most of the access that the table has had lately. */
+    @Override
+    public List<Report> reports() throws IOException, InterruptedException {
+        Json answer =
+                stage.operator()
+                        .askAdmin(
+                                "DescribeCapacity",
+                                "{\"Table\":\"%s\",\"Seconds\":10}".formatted(Clients.TABLE));
+        for (Json table : answer.member("Resources").list()) {
+            double access =
+                    number(table.member("Reads").member("ConsumedUnits"))
+                            + 3 * number(table.member("Writes").member("ConsumedUnits"));
+            for (Json key : table.member("AccessedKeys").list()) {
+                if (key.member("PartitionKey").text().equals(KEY)
+                        && number(key.member("Count")) > access / 2) {
+                    return List.of(
+                            new Report(
+                                    KEY,
+                                    "",
+                                    "",
+                                    "stator admin hot: the key '%s' has most of the table's access"
+                                            .formatted(KEY)));
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private static double number(Json value) {
+        return value.text().isEmpty() ? 0 : Double.parseDouble(value.text());
+    }
+
+    @Override
+    public String evidence() throws IOException {
+        long second = timeline.nowMillis() / 1_000;
+        long rate = flood.served(second - 1, second);
+        if (rate < FACTOR_MIN * Clients.CALLS_PER_SECOND) {
+            throw new IOException("the key takes only %d writes a second".formatted(rate));
+        }
+        return "the key took %d writes in one second, beside %d calls for all other keys"
+                .formatted(rate, Clients.CALLS_PER_SECOND);
+    }
+
+    @Override
+    public String end() {
+        flood.close();
+        return "these clients have stopped";
+    }
+
+    @Override
+    public Further finish(long endMillis) throws IOException, InterruptedException {
+        countKeys("DISABLE");
+        long stored =
+                (long)
+                        number(
+                                stage.operator()
+                                        .ask("GetItem", Clients.readRequest(Clients.TABLE, KEY))
+                                        .member("Item")
+                                        .member("hits")
+                                        .member("N"));
+        long least = flood.served(0, Long.MAX_VALUE);
+        long most = flood.offered(0, Long.MAX_VALUE);
+        return new Further(
+                List.of(
+                        new Check(
+                                "the hot counter",
+                                "from the acknowledged to the sent increments",
+                                "%d; %d acknowledged, %d sent".formatted(stored, least, most),
+                                stored >= least && stored <= most)),
+                List.of(flood.plot("Increments of the hot key", endMillis)));
+    }
+
+    @Override
+    public void close() {
+        flood.close();
+        connections.close();
+    }
+}

@@ -1,0 +1,124 @@
+package dev.stator.tools.gameday;
+
+import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.cluster.LocalCluster;
+import dev.stator.tools.cluster.Node;
+import dev.stator.tools.cluster.Place;
+import dev.stator.tools.json.Json;
+import dev.stator.tools.report.GroupPage;
+import dev.stator.tools.report.Health;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The cluster of a game day, and the ways to it.
+ *
+ * <p>Zone a has two racks, so that one can stand in for the other. MemDS and GAC have nodes of
+ * their own, so that they can fail alone.
+ *
+ * @param operator the connections of all but the clients and the floods
+ * @param archive the directory of the archive
+ */
+record Stage(LocalCluster cluster, Balancer balancer, Connections operator, Path archive) {
+    static final String ROUTER = "router";
+    static final String MEMDS = "memds";
+    static final String FIRST_RACK = "a-one";
+
+    private static final List<String> SERVING = List.of(ROUTER, "storage");
+
+    static final List<Place> PLACES =
+            List.of(
+                    new Place("a1", "a", FIRST_RACK, SERVING),
+                    new Place("a2", "a", "a-two", SERVING),
+                    new Place("b1", "b", "", SERVING),
+                    new Place("c1", "c", "", SERVING),
+                    new Place("memds-a", "a", FIRST_RACK, List.of(MEMDS)),
+                    new Place("memds-b", "b", "", List.of(MEMDS)));
+
+    static String names(List<Node> nodes) {
+        return nodes.stream().map(Node::name).collect(Collectors.joining(", "));
+    }
+
+    List<Node> nodes(Predicate<Place> which) {
+        return cluster.nodes().members().stream().filter(node -> which.test(node.place())).toList();
+    }
+
+    List<Node> memDsNodes() {
+        return nodes(place -> place.roles().contains(MEMDS));
+    }
+
+    /** Returns the groups, which are fewer than a page. */
+    List<GroupPage.Group> groups() throws IOException, InterruptedException {
+        return GroupPage.of(operator.use(client -> new AdminClient(client).ask("ListGroups", "{}")))
+                .groups();
+    }
+
+    /** Returns the node that leads the system group. */
+    Node controlPlane() throws IOException, InterruptedException {
+        return groups().stream()
+                .filter(group -> group.table().equals("(metadata)"))
+                .flatMap(group -> nodes(place -> place.name().equals(group.leader())).stream())
+                .findAny()
+                .orElseThrow(() -> new IOException("the system group has no leader"));
+    }
+
+    /**
+     * Returns what keeps the cluster from being whole: a problem of its health, or a node that is
+     * not ready.
+     */
+    Optional<String> illness() throws IOException, InterruptedException {
+        List<Node> unready =
+                cluster.nodes().members().stream().filter(node -> !Balancer.isReady(node)).toList();
+        if (!unready.isEmpty()) {
+            return Optional.of("not ready: " + names(unready));
+        }
+        Health health = operator.health();
+        return health.isHealthy()
+                ? Optional.empty()
+                : Optional.of(String.join("; ", health.problemLines()));
+    }
+
+    /**
+     * Takes the next step to create a table with the key {@code pk}, all through the first router.
+     *
+     * @param billing members of the request
+     * @throws IOException until the table is active
+     */
+    void createTable(Connections owner, String name, String billing)
+            throws IOException, InterruptedException {
+        Json table =
+                owner.use(
+                        balancer.routers().getFirst(),
+                        client -> {
+                            if (!Connections.ask(client, "ListTables", "{}")
+                                    .member("TableNames")
+                                    .list()
+                                    .contains(new Json.Text(name))) {
+                                Connections.ask(
+                                        client,
+                                        "CreateTable",
+                                        """
+                                        {"TableName":"%s",%s,"KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
+                                         "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}]}\
+                                        """
+                                                .formatted(name, billing));
+                            }
+                            return Connections.ask(
+                                    client,
+                                    "DescribeTable",
+                                    "{\"TableName\":\"%s\"}".formatted(name));
+                        });
+        String status = table.member("Table").member("TableStatus").text();
+        if (!status.equals("ACTIVE")) {
+            throw new IOException("the table %s is %s".formatted(name, status));
+        }
+    }
+
+    void createTable(Connections owner, String name) throws IOException, InterruptedException {
+        createTable(owner, name, "\"BillingMode\":\"PAY_PER_REQUEST\"");
+    }
+}
