@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
 
 /** A table with a stream, and a global index that has the same key. */
 record FedTable(KeyedTable table) {
-    private static final String INDEX = "same";
+    static final String INDEX = "same";
 
     void create(DynamoDbClient client) {
         KeySchemaElement key =

@@ -4,14 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
+import dev.stator.conformance.clients.Waiters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
+import software.amazon.awssdk.services.dynamodb.model.CreateGlobalSecondaryIndexAction;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
+import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
+import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
+import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
 
 /** A table with an index and a stream is split while clients write and a node is killed. */
 class SplitTest {
@@ -43,7 +51,8 @@ class SplitTest {
             for (String name : ThreeProcesses.NAMES) {
                 cluster.start(name);
             }
-            cluster.onceItServes(FED::create);
+            cluster.createTable(TABLE);
+            addIndexAndStream(client);
             Set<String> acknowledged = write(cluster);
 
             Set<String> stored =
@@ -85,5 +94,41 @@ class SplitTest {
             writers.stop();
         }
         return writers.acknowledged();
+    }
+
+    private static void addIndexAndStream(DynamoDbClient client) {
+        CreateGlobalSecondaryIndexAction index =
+                CreateGlobalSecondaryIndexAction.builder()
+                        .indexName(FedTable.INDEX)
+                        .keySchema(
+                                KeySchemaElement.builder()
+                                        .attributeName(TABLE.key())
+                                        .keyType("HASH")
+                                        .build())
+                        .projection(projection -> projection.projectionType("ALL"))
+                        .build();
+        update(
+                client,
+                request ->
+                        request.streamSpecification(stream ->
+                                stream.streamEnabled(true)
+                                        .streamViewType(StreamViewType.KEYS_ONLY)));
+        update(
+                client,
+                request ->
+                        request.attributeDefinitions(
+                                        AttributeDefinition.builder()
+                                                .attributeName(TABLE.key())
+                                                .attributeType("S")
+                                                .build())
+                                .globalSecondaryIndexUpdates(
+                                        GlobalSecondaryIndexUpdate.builder()
+                                                .create(index)
+                                                .build()));
+    }
+
+    private static void update(DynamoDbClient client, Consumer<UpdateTableRequest.Builder> change) {
+        client.updateTable(change.andThen(request -> request.tableName(TABLE.name())));
+        Waiters.of(client).waitUntilTableExists(request -> request.tableName(TABLE.name()));
     }
 }
