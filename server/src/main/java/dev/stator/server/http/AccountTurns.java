@@ -20,9 +20,15 @@ final class AccountTurns {
     /** How often windows are examined for requests that get no answer. */
     private static final long LOOK_MILLIS = 100;
 
+    /** A connection whose request waits. */
+    interface Taker {
+        /** Begins or refuses the request. */
+        void takeTurn(WaitingRequests<Taker>.Turn turn);
+    }
+
     private final EventLoop loop;
     private final Company company = new Company();
-    private final WaitingRequests<HttpConnection> waiting = new WaitingRequests<>();
+    private final WaitingRequests<Taker> waiting = new WaitingRequests<>();
     private final Runnable slice = this::slice;
     private boolean isSliceDue;
     private boolean isLookDue;
@@ -45,8 +51,7 @@ final class AccountTurns {
     }
 
     /** Queues the request that the connection has read. */
-    void await(HttpConnection connection, int bodyBytes, long nowNanos) {
-        Sender sender = connection.sender();
+    void await(Taker connection, Sender sender, int bodyBytes, long nowNanos) {
         // A wrong secret does not use up the share of the right one.
         long account = sender.isVerified() ? sender.account() : ~sender.account();
         waiting.add(connection, account, bodyBytes, nowNanos);
@@ -54,7 +59,7 @@ final class AccountTurns {
     }
 
     /** The request of this turn is answered. */
-    void end(WaitingRequests<HttpConnection>.Turn turn) {
+    void end(WaitingRequests<Taker>.Turn turn) {
         turn.end();
         if (waiting.mayHaveNext()) {
             wake();

@@ -40,7 +40,7 @@ final class Exchange extends MeasuredRequest {
     private final AtomicBoolean answered = new AtomicBoolean();
     private @Nullable Response response;
     private @Nullable Operation operation;
-    private WaitingRequests<HttpConnection>.@Nullable Turn turn;
+    private WaitingRequests<AccountTurns.Taker>.@Nullable Turn turn;
 
     Exchange(HttpConnection connection, HttpRequest request, Times times) {
         this.connection = connection;
@@ -115,7 +115,7 @@ final class Exchange extends MeasuredRequest {
     }
 
     /** The request is begun in this turn of its account. */
-    void begunIn(WaitingRequests<HttpConnection>.Turn taken) {
+    void begunIn(WaitingRequests<AccountTurns.Taker>.Turn taken) {
         turn = taken;
     }
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by its event loop.
  */
-final class HttpConnection extends ChannelInboundHandlerAdapter {
+final class HttpConnection extends ChannelInboundHandlerAdapter implements AccountTurns.Taker {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final byte[] CONTINUE = ResponseHead.ascii("HTTP/1.1 100 Continue\r\n\r\n");
@@ -221,14 +221,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         if (assembly.refusal() == null && loop.turns().areTaken()) {
             awaitingTurn = exchange;
-            loop.turns().await(this, assembly.body().length(), exchange.receivedAtNanos());
+            loop.turns().await(this, sender, assembly.body().length(), exchange.receivedAtNanos());
         } else {
             begin(exchange, request);
         }
     }
 
     /** Begins or refuses the request that has waited, and goes on with the parts behind it. */
-    void takeTurn(WaitingRequests<HttpConnection>.Turn turn) {
+    @Override
+    public void takeTurn(WaitingRequests<AccountTurns.Taker>.Turn turn) {
         Exchange exchange = awaitingTurn;
         HttpRequest request = assembly.head();
         try {
