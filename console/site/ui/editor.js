@@ -43,9 +43,9 @@ function Editor({ label, language, text, onChange }) {
       highlightActiveLine: false,
       behavioursEnabled: false,
       enableMobileMenu: false,
+      textInputAriaLabel: label,
     });
     created.renderer.setScrollMargin(8, 8, 0, 0);
-    created.textInput.getElement().setAttribute('aria-label', label);
     // Tab leaves the editor, as it leaves any field. The others would open parts of Ace that are not shipped.
     const unwanted = ['indent', 'outdent', 'find', 'replace', 'showSettingsMenu', 'openCommandPalette', 'gotoline'];
     [...unwanted, 'goToNextError', 'goToPreviousError'].forEach((name) => created.commands.removeCommand(name));

@@ -1,5 +1,8 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
+/** Drawing every part of a long listing would delay the call for the next one. */
+const PARTIAL_MILLIS = 500;
+
 /**
  * @template T
  * @typedef {{value?: T, error?: unknown, busy: boolean, isPartial?: boolean, reload: () => void}} Loaded
@@ -30,7 +33,14 @@ export function useLoad(load, inputs, everyMillis) {
     };
     // A part of the value is better than nothing, and worse than all of the last one.
     const isFirst = state.subject !== subject || state.value === undefined;
-    load(abort.signal, (value) => isFirst && update({ value })).then(
+    let shownAt = -Infinity;
+    const partial = (/** @type {T} */ value) => {
+      if (isFirst && performance.now() - shownAt >= PARTIAL_MILLIS) {
+        shownAt = performance.now();
+        update({ value });
+      }
+    };
+    load(abort.signal, partial).then(
       (value) => update({ value, round }),
       (error) => update({ error, round }),
     );
