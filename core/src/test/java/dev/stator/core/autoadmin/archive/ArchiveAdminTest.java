@@ -420,9 +420,11 @@ class ArchiveAdminTest {
     @Test
     void theListingHasWindowsNodesAndTheCheck() {
         begin();
-        TableId id = create(wanted("music")).id();
-        ArchiveStatus.Window window = new ArchiveStatus.Window(id, 1, 2, List.of());
-        store.windows = List.of(window);
+        var table = create(wanted("music"));
+        TableId id = table.id();
+        long created = TimeUnit.MILLISECONDS.toMicros(table.identity().createdAtMillis());
+        ArchiveStatus.Window window = new ArchiveStatus.Window(id, created, created + 2, List.of());
+        store.windows = List.of(new ArchiveStatus.Window(id, 1, created + 2, List.of()));
         world.host(NODE_C).archive = Optional.empty();
         world.run(1_200);
 
