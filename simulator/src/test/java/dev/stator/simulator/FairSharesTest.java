@@ -41,7 +41,7 @@ class FairSharesTest {
     private static final long SEED = Long.getLong("stator.seed", 1);
     private static final int SECONDS = 6;
     private static final int SLOWDOWN = 100;
-    private static final String TABLE = "own";
+    private static final String OWN_TABLE = "own";
     private static final int PARTITIONS = 3;
     private static final int KEYS = 24;
     private static final int QUERIED_ITEMS = 12;
@@ -61,7 +61,7 @@ class FairSharesTest {
         Tenant add() {
             Tenant tenant = new Tenant(this, all.size() + 1);
             all.add(tenant);
-            tenant.send(TableCreation.wide(TABLE, PARTITIONS, false), () -> {});
+            tenant.send(TableCreation.wide(OWN_TABLE, PARTITIONS, false), () -> {});
             return tenant;
         }
     }
@@ -135,8 +135,9 @@ class FairSharesTest {
     private static ApiRequest put(int key, int sortKey, int paddingBytes) {
         ItemImage image = ItemImage.of(OptionalLong.of(1), OptionalLong.empty());
         return new PutItemRequest(
-                TABLE,
-                ItemForm.item(new ItemKey(TABLE, "k" + key, "s" + sortKey), image, 1, paddingBytes),
+                OWN_TABLE,
+                ItemForm.item(
+                        new ItemKey(OWN_TABLE, "k" + key, "s" + sortKey), image, 1, paddingBytes),
                 WriteCondition.NONE,
                 ExpressionAttributes.NONE,
                 new WriteReturns(
@@ -147,8 +148,8 @@ class FairSharesTest {
 
     private static ApiRequest get(int key) {
         return new GetItemRequest(
-                TABLE,
-                ItemForm.keyItem(new ItemKey(TABLE, "k" + key, "s0")),
+                OWN_TABLE,
+                ItemForm.keyItem(new ItemKey(OWN_TABLE, "k" + key, "s0")),
                 ReadProjection.NONE,
                 true,
                 ExpressionAttributes.NONE,
@@ -163,7 +164,7 @@ class FairSharesTest {
                                 new LinkedHashMap<>(
                                         Map.of(":pk", new AttributeValue.S("k" + key)))));
         return new QueryRequest(
-                TABLE,
+                OWN_TABLE,
                 QueryKeyCondition.of(ItemForm.PARTITION_KEY + " = :pk"),
                 true,
                 new RangeRead.Builder().consistentRead(true).expressionAttributes(values).build());
