@@ -13,6 +13,7 @@ import dev.stator.server.http.ApiHandler;
 import dev.stator.server.node.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -20,16 +21,28 @@ import java.util.function.BooleanSupplier;
  * answers readiness probes, and is ready under these conditions, unless it has withdrawn:
  *
  * <pre>
- * router          a quorum has the list of tables, and a MemDS node answers
+ * router          a quorum has the list of tables, and a MemDS node has answered once
  * else memds      its MemDS knows which tables there are
  * storage, log    a quorum has the list of tables
  * </pre>
+ *
+ * <p>Without MemDS a router serves the tables that it knows. If all said no then, a load balancer
+ * would turn that into an outage.
  */
-record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node, BooleanSupplier isWithdrawn)
+record RoleHandler(
+        NodeEntry self,
+        Routers routers,
+        NodeRuntime node,
+        BooleanSupplier isWithdrawn,
+        AtomicBoolean hasHeardMemDs)
         implements ApiHandler {
     private static final ApiResponse READY = new ListTablesResponse(List.of(), Optional.empty());
     private static final ApiError NOT_READY =
             new ApiError.ServiceUnavailable("The node does not know which tables there are");
+
+    RoleHandler(NodeEntry self, Routers routers, NodeRuntime node, BooleanSupplier isWithdrawn) {
+        this(self, routers, node, isWithdrawn, new AtomicBoolean());
+    }
 
     @Override
     public boolean refuses(long account, Operation operation, int eventLoopIndex) {
@@ -50,12 +63,15 @@ record RoleHandler(NodeEntry self, Routers routers, NodeRuntime node, BooleanSup
             }
         } else if (isWithdrawn.getAsBoolean()) {
             call.fail(new ApiError.ServiceUnavailable("The node has withdrawn"));
+        } else if (isRouter && hasHeardMemDs.get()) {
+            routers.handle(call);
         } else if (isRouter) {
             routers.askMemDs(
                     call,
                     knows -> {
-                        if (knows) { // This callback runs inside the router, which must not be
-                            // re-entered.
+                        if (knows) {
+                            hasHeardMemDs.set(true);
+                            // This callback runs inside the router, which must not be re-entered.
                             call.eventLoop().execute(() -> routers.handle(call));
                         } else {
                             call.fail(NOT_READY);

@@ -152,6 +152,13 @@ class NodesWithRolesTest {
                 .contains("before", "after");
         assertThat(administer("ListNodes", "{}"))
                 .containsPattern("c-logs\\W.*\"Roles\":\\[\"router\"]");
+
+        ROLES.forEach((name, roles) -> {
+            if (roles.contains("memds")) {
+                server(name).close();
+            }
+        });
+        await("a router without MemDS").atMost(PATIENCE).until(() -> readiness("a-front") == 200);
     }
 
     private void checkRequests() throws IOException, InterruptedException {
