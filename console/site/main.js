@@ -6,7 +6,7 @@ import { CLUSTER_PAGES, DATA_PAGES } from './pages.js';
 import { SignIn, SwitchAccount } from './sign-in.js';
 import { useLoad, useRoute } from './ui/hooks.js';
 import { html } from './ui/html.js';
-import { button, empty, failure, heading, shown } from './ui/parts.js';
+import { button, empty, failure, heading, shownModule } from './ui/parts.js';
 import { toggleTheme, useTheme } from './ui/theme.js';
 
 /** @import {Page} from './pages.js' */
@@ -15,7 +15,7 @@ import { toggleTheme, useTheme } from './ui/theme.js';
 function Content({ page, path }) {
   const [crash] = useErrorBoundary();
   const module = useLoad(page.load, [page.name]);
-  return failure(crash) ?? shown(module, (loaded) => h(loaded.default, { path }));
+  return failure(crash) ?? shownModule(module, (loaded) => h(loaded.default, { path }));
 }
 
 /** @param {string} title @param {Page[]} pages @param {Page | undefined} current */

@@ -50,7 +50,7 @@ after(async () => (await launched).close());
 test('a key is needed, an account sees its own tables, and the cluster is for operators', async () => {
   assert.equal(await page.evaluate(() => typeof crypto.subtle), 'undefined');
   await signIn(page, { ...TENANT, secret: 'wrong' });
-  await see(page, 'InvalidSignatureException');
+  await see(page, 'InvalidSignatureException: The secret access key is wrong');
   await signIn(page, TENANT);
   await see(page, 'of-the-tenant');
   assert.deepEqual(await column(1), ['of-the-tenant']);
@@ -61,7 +61,7 @@ test('a key is needed, an account sees its own tables, and the cluster is for op
   assert.equal(await page.evaluate(() => sessionStorage.length), 0);
   await page.evaluate(() => sessionStorage.setItem('stator.key', '{"id": "revoked", "secret": "s", "token": ""}'));
   await page.reload();
-  await see(page, 'UnrecognizedClientException');
+  await see(page, 'UnrecognizedClientException: The access key ID');
   await signIn(page, OPERATOR);
   await see(page, 'Zone c');
   assert.deepEqual(await page.context().cookies(), []);
@@ -171,6 +171,14 @@ test('an import names its bad rows, and Query, Scan and PartiQL page through the
   await press(page, 'Run');
   await press(page, 'Next');
   await see(page, 'Page 2 · 10 items');
+});
+
+test('a page that the server did not send comes with a reload', async () => {
+  await page.route('**/recovery.js', (route) => route.abort(), { times: 1 });
+  await visit(page, 'tables/copies/backups');
+  await press(page, 'Reload');
+  await see(page, 'Create backup');
+  assert.match(page.problems.splice(0).join(), /^Failed to load resource[^,]*recovery.js$/);
 });
 
 test('a backup is created, and restored into a new table', async () => {

@@ -6,6 +6,14 @@ import { signed } from './signature.js';
 const ANSWER_MILLIS_MAX = 35_000;
 /** Shorter, so that a server which hangs does not look healthy for long. */
 const OPERATOR_MILLIS_MAX = 15_000;
+/** The server's own words are DynamoDB's, and meant for those who write a signer. */
+const PLAIN_WORDS = [
+  ['The security token included in the request is invalid', 'The access key ID or the session token is wrong.'],
+  [
+    'The request signature we calculated does not match',
+    'The secret access key is wrong, or a proxy changes the Host header.',
+  ],
+];
 const INVALID_KEY = ['UnrecognizedClientException', 'InvalidSignatureException', 'ExpiredTokenException'];
 const STORED_KEY = 'stator.key';
 /** @type {AccessKey} */
@@ -81,7 +89,9 @@ export async function post(path, headers, body, { signer = key ?? ANY_KEY, signa
   const response = await send(path, { method: 'POST', headers: all, body, signal });
   if (!response.ok) {
     const error = await response.json().catch(() => ({ message: `${response.status} ${response.statusText}` }));
-    throw new ApiError(error.__type?.split('#').pop() ?? 'HttpError', error.message ?? error.Message ?? '');
+    const message = error.message ?? error.Message ?? '';
+    const plain = PLAIN_WORDS.find(([start]) => message.startsWith(start))?.[1];
+    throw new ApiError(error.__type?.split('#').pop() ?? 'HttpError', plain ?? message);
   }
   return response;
 }

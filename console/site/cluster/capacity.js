@@ -69,7 +69,8 @@ function hotKeys(resources, list, unit) {
     { title: 'Table', cell: (key) => html`<span class="value">${ownerName(key.resource)}</span>` },
     {
       title: 'Partition key',
-      cell: (key) => html`<bdi class="value" title="Partition key">${visible(key.PartitionKey)}</bdi>`,
+      kind: 'text',
+      cell: (key) => html`<code><bdi>${visible(key.PartitionKey, 120)}</bdi></code>`,
     },
     {
       title: unit,

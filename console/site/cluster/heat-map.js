@@ -1,7 +1,7 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { count, duration, time } from '../ui/format.js';
 import { html } from '../ui/html.js';
-import { axis, plot, timeAxis } from '../ui/plot.js';
+import { axis, PADDING, plot, timeAxis } from '../ui/plot.js';
 import { colour } from '../ui/theme.js';
 import { ownerName } from './calls.js';
 
@@ -78,7 +78,7 @@ export function HeatPlot({ map, access }) {
     height: cells.length * (cells.length > 16 ? ROW_PIXELS : 1.6 * ROW_PIXELS) + 40,
     data,
     options: () => ({
-      padding: [12, 16, 0, 0],
+      padding: PADDING,
       legend: { show: false },
       cursor: { drag: { x: false }, points: { show: false } },
       scales: { y: { dir: -1, range: () => [0, latest.current.cells.length] } },

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { count, counted, duration, millis, percent } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
-import { card, choice, failure, figure, heading, notice, shown } from '../ui/parts.js';
+import { card, choice, failure, figure, heading, notice, outOfDate, shown } from '../ui/parts.js';
 import { ALARM_COLUMNS } from './alarms.js';
 import { useAnswer, useNodes } from './calls.js';
 import { lackingReplicas } from './nodes.js';
@@ -50,6 +50,9 @@ export function trafficFigures(answer) {
   ];
 }
 
+/** @param {Availability} answer */
+const plots = (answer) => [gaps(answer), trafficPlots(answer)];
+
 export default function Overview() {
   const [seconds, setSeconds] = useState(SPANS[0][0]);
   const nodes = useNodes();
@@ -59,14 +62,14 @@ export default function Overview() {
   const error = nodes.error ?? alarms.error;
   const silentSeconds = traffic.value?.SilentSeconds ?? 0;
   return html`
-    ${heading('Overview', location.host, choice('Time span', seconds, setSeconds, SPANS))} ${failure(error)}
+    ${heading('Overview', location.host, choice('Time span', seconds, setSeconds, SPANS))} ${failure(error ?? traffic.error)}
     <div class="figures">
       ${error ? figure('Health', 'Unknown', 'The last call has failed', 'bad') : health(nodes.value, alarms.value?.Alarms)}
-      ${nodes.value && !error ? nodesFigure(nodes.value.Nodes) : figure('Nodes', '…')}
+      ${nodes.value && !error ? nodesFigure(nodes.value.Nodes) : figure('Nodes', error ? '–' : '…')}
       ${traffic.value && trafficFigures(traffic.value)}
     </div>
     ${firing.length > 0 && card('Alarms', listing({ columns: ALARM_COLUMNS, rows: firing, whenEmpty: '' }))}
     ${silentSeconds >= 1 && notice(html`No router answered for ${duration(silentSeconds)} of this time. <a href="#/availability">Availability</a> says when.`, 'warn')}
-    ${shown(traffic, (answer) => [gaps(answer), trafficPlots(answer)])}
+    ${traffic.error === undefined ? shown(traffic, plots) : traffic.value && [outOfDate(), plots(traffic.value)]}
   `;
 }

@@ -6,7 +6,7 @@ import { keyNames, keyType } from '../items/values.js';
 import { bytes, count, counted, visible } from '../ui/format.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { empty, heading, shown, status } from '../ui/parts.js';
+import { empty, heading, shown, shownModule, status } from '../ui/parts.js';
 
 /** @typedef {{table: Table, onChange: () => void}} TabProps */
 
@@ -56,7 +56,9 @@ export function TablePage({ name, tab = TABS[0].name }) {
     ${shown(table, (described) =>
       described.TableStatus === 'CREATING' && current.name !== 'details'
         ? empty('The table is being created. This page opens when it is ready.')
-        : shown(module, (loaded) => h(loaded.default, { key: current.name, table: described, onChange: table.reload })),
+        : shownModule(module, (loaded) =>
+            h(loaded.default, { key: current.name, table: described, onChange: table.reload }),
+          ),
     )}
   `;
 }

@@ -45,6 +45,8 @@ function Editor({ label, language, text, onChange }) {
       enableMobileMenu: false,
       textInputAriaLabel: label,
     });
+    // Ace applies textInputAriaLabel only once the cursor has moved.
+    created.textInput.getElement().setAttribute('aria-label', label);
     created.renderer.setScrollMargin(8, 8, 0, 0);
     // Tab leaves the editor, as it leaves any field. The others would open parts of Ace that are not shipped.
     const unwanted = ['indent', 'outdent', 'find', 'replace', 'showSettingsMenu', 'openCommandPalette', 'gotoline'];

@@ -54,6 +54,8 @@ export function failure(error) {
   </p>`;
 }
 
+export const outOfDate = () => notice('What follows is the last answer, and may be out of date.', 'warn');
+
 /**
  * Shows what is being loaded. After a failed reload it shows the error above the last value.
  * @template T
@@ -64,8 +66,20 @@ export function shown({ value, error }, show) {
   if (value === undefined) {
     return failure(error) ?? html`<p class="empty loading" aria-busy="true">Loading…</p>`;
   }
-  return html`${failure(error)}${error !== undefined && notice('What follows is the last answer, and may be out of date.', 'warn')}${show(value)}`;
+  return html`${failure(error)}${error !== undefined && outOfDate()}${show(value)}`;
 }
+
+/**
+ * Shows a module that is being loaded. A browser does not ask again for one that has failed, until it reloads.
+ * @template T
+ * @param {Loaded<T>} module
+ * @param {(value: T) => View} show
+ */
+export const shownModule = (module, show) =>
+  module.error === undefined
+    ? shown(module, show)
+    : html`${failure(`The server at ${location.host} did not send this page.`)}
+      <div class="row">${button('Reload', () => location.reload())}</div>`;
 
 /**
  * A disabled button keeps the focus, so that the keyboard's place is not lost.

@@ -16,6 +16,9 @@ import { colour, useTheme } from './theme.js';
  * @property {() => Omit<uPlot.Options, 'width' | 'height'>} options read again when label, height or theme change
  */
 
+/** The right side has room for half of the last time label. @type {uPlot.Padding} */
+export const PADDING = [12, 28, 0, 0];
+
 const loadUPlot = () => Promise.all([loadLibrary('uplot/uPlot.min.css'), loadLibrary('uplot/uPlot.iife.min.js')]);
 
 /** @param {PlotProps} props */
@@ -78,7 +81,7 @@ export const linePlot = (label, times, lines, format, range = (_plot, _min, max)
     height: 170,
     data: [times, ...lines.map(({ values }) => values.map((value) => value ?? null))],
     options: () => ({
-      padding: [12, 16, 0, 0],
+      padding: PADDING,
       cursor: { y: false, drag: { x: false }, sync: { key: 'time' } },
       scales: { y: { range } },
       axes: [timeAxis(), { ...axis(), size: 66, values: (_plot, ticks) => ticks.map(format) }],
