@@ -181,7 +181,8 @@ public final class FileDisk implements Disk {
         if (parent != null) {
             createDirectories(parent);
         }
-        Files.createDirectory(directory);
+        // Unlike createDirectory, this accepts a directory that another process has just made.
+        Files.createDirectories(directory);
         if (parent != null) {
             syncDirectory(parent);
         }

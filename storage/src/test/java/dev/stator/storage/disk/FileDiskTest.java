@@ -7,8 +7,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
@@ -61,6 +66,26 @@ class FileDiskTest extends DiskContractTest {
             holder.destroyForcibly().waitFor();
         }
         open().close();
+    }
+
+    @Test
+    void severalMayCreateOneDirectoryAtOnce() throws Exception {
+        int creators = 4;
+        CyclicBarrier together = new CyclicBarrier(creators);
+        try (ExecutorService threads = Executors.newFixedThreadPool(creators)) {
+            for (int round = 0; round < 50; round++) {
+                Path shared = directory.resolve(round + "/archive/.incoming");
+                Callable<Boolean> create =
+                        () -> {
+                            together.await();
+                            FileDisk.createDirectories(shared);
+                            return Files.isDirectory(shared);
+                        };
+                for (var created : threads.invokeAll(Collections.nCopies(creators, create))) {
+                    assertThat(created.get()).isTrue();
+                }
+            }
+        }
     }
 
     /** No test can cut the power, so the JVM's record of its calls stands in. */
