@@ -10,14 +10,18 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Time is cut into intervals. An interval is <i>slow</i> where most of the requests that ended
  * in it took longer than {@link #SLOW_NANOS}, and <i>late</i> where most took longer than {@link
- * #LATE_NANOS}. A majority decides, so one partition without a leader limits nobody. An interval in
- * which nothing ended says nothing, so neither does a pause.
+ * #LATE_NANOS}. A slow request whose client has given up on it is late too. A majority decides, so
+ * one partition without a leader limits nobody. An interval in which nothing ended says nothing, so
+ * neither does a pause.
+ *
+ * <p>The <i>target</i> is the time that a request is to take under overload: 1.5 s, or less where
+ * the clients of most late requests give up. Work for those is lost, and they send it again.
  *
  * <pre>
  * OPEN      no limit. After two slow intervals: LIMITED, a quarter above the most that were in
  *           flight. A closed loop of clients stays below that; a growing queue reaches it
- * LIMITED   the limit is at least the number of requests that were served in the last 1.5 s. After
- *           four late intervals it is that number, so that by Little's law a request takes 1.5 s.
+ * LIMITED   the limit is at least the number of requests that are served in the target time. After
+ *           four late intervals it is that number, so that by Little's law a request takes so long.
  *           After 2 s without a slow interval and without a refusal: OPEN. Also where it
  *           has refused part of a burst whose rest was served at once
  * </pre>
@@ -31,6 +35,18 @@ final class InFlightLimit {
     private static final int LATE_INTERVALS_TO_LOWER = 4;
     private static final int CALM_INTERVALS_TO_OPEN = 8;
     private static final int SERVED_INTERVALS = 6;
+    private static final long TARGET_NANOS_MAX = SERVED_INTERVALS * INTERVAL_NANOS;
+
+    /** The target is this part of the time after which clients give up, since latencies spread. */
+    private static final int PATIENCE_PART = 4;
+
+    private static final long TARGET_NANOS_MIN = INTERVAL_NANOS;
+
+    /**
+     * A lowered target grows by this part in each interval that is not late. Otherwise an operation
+     * that takes longer than the target even without a queue would keep its limit for ever.
+     */
+    private static final int TARGET_GROWTH_PART = 64;
 
     /** So many requests are always let in, so that the router sees when the cluster recovers. */
     private static final int LIMIT_MIN = 4;
@@ -38,6 +54,7 @@ final class InFlightLimit {
     private static final int OPEN = Integer.MAX_VALUE;
 
     private int limit = OPEN;
+    private long targetNanos = TARGET_NANOS_MAX;
     private int inFlight;
 
     /** The most that were in flight since the last interval that was not slow. */
@@ -57,6 +74,8 @@ final class InFlightLimit {
     private int served;
     private int slow;
     private int late;
+    private int givenUp;
+    private long patienceSumNanos;
     private boolean hasRefused;
 
     InFlightLimit(long nowNanos) {
@@ -80,15 +99,19 @@ final class InFlightLimit {
         peak = Math.max(peak, ++inFlight);
     }
 
-    /** A request has got the answers of its partitions. */
-    void served(long tookNanos, long nowNanos) {
-        count(tookNanos, nowNanos);
+    /**
+     * A request has got the answers of its partitions.
+     *
+     * @param patienceNanos after which its client gave up; zero if it did not
+     */
+    void served(long tookNanos, long patienceNanos, long nowNanos) {
+        count(tookNanos, patienceNanos, nowNanos);
         served++;
     }
 
     /** A request has run into its deadline, or a storage node has refused it for its load. */
-    void overdue(long nowNanos) {
-        count(Long.MAX_VALUE, nowNanos);
+    void overdue(long patienceNanos, long nowNanos) {
+        count(Long.MAX_VALUE, patienceNanos, nowNanos);
     }
 
     /** A request has ended in a way that says nothing about the load. */
@@ -96,12 +119,16 @@ final class InFlightLimit {
         inFlight--;
     }
 
-    private void count(long tookNanos, long nowNanos) {
+    private void count(long tookNanos, long patienceNanos, long nowNanos) {
         advance(nowNanos);
         inFlight--;
         ended++;
-        slow += tookNanos > SLOW_NANOS ? 1 : 0;
-        late += tookNanos > LATE_NANOS ? 1 : 0;
+        if (tookNanos > SLOW_NANOS) {
+            slow++;
+            late += tookNanos > LATE_NANOS || patienceNanos > 0 ? 1 : 0;
+            givenUp += patienceNanos > 0 ? 1 : 0;
+            patienceSumNanos += patienceNanos;
+        }
     }
 
     private void advance(long nowNanos) {
@@ -122,6 +149,7 @@ final class InFlightLimit {
             slowIntervals = slow * 2 > ended ? slowIntervals + 1 : 0;
             lateIntervals = late * 2 > ended ? lateIntervals + 1 : 0;
             calmIntervals = slowIntervals > 0 || hasRefused ? 0 : calmIntervals + 1;
+            targetNanos = nextTargetNanos();
             limit = nextLimit();
             peak = slowIntervals > 0 ? peak : inFlight;
         }
@@ -129,7 +157,19 @@ final class InFlightLimit {
         served = 0;
         slow = 0;
         late = 0;
+        givenUp = 0;
+        patienceSumNanos = 0;
         hasRefused = false;
+    }
+
+    private long nextTargetNanos() {
+        long nanos = TARGET_NANOS_MAX;
+        if (lateIntervals == 0 && limit != OPEN) {
+            nanos = targetNanos + targetNanos / TARGET_GROWTH_PART;
+        } else if (lateIntervals > 0 && givenUp * 2 > late) {
+            nanos = patienceSumNanos / givenUp / PATIENCE_PART;
+        }
+        return Math.clamp(nanos, TARGET_NANOS_MIN, TARGET_NANOS_MAX);
     }
 
     private int nextLimit() {
@@ -141,9 +181,8 @@ final class InFlightLimit {
         if (wasNeedless || calmIntervals >= CALM_INTERVALS_TO_OPEN) {
             return OPEN;
         }
-        int servedLately = Math.max(Arrays.stream(servedBefore).sum(), LIMIT_MIN);
-        return lateIntervals >= LATE_INTERVALS_TO_LOWER
-                ? servedLately
-                : Math.max(limit, servedLately);
+        long servedInTarget = Arrays.stream(servedBefore).sum() * targetNanos / TARGET_NANOS_MAX;
+        int fitting = Math.max((int) servedInTarget, LIMIT_MIN);
+        return lateIntervals >= LATE_INTERVALS_TO_LOWER ? fitting : Math.max(limit, fitting);
     }
 }

@@ -379,11 +379,12 @@ final class RequestRun implements OperationContext {
         }
         abandon();
         router.ended(this);
+        long now = core.nowNanos();
+        long patienceNanos = arrival.requester().gaveUpAfterNanos();
         if (wasOverdue) {
-            arrival.limit().overdue(core.nowNanos());
+            arrival.limit().overdue(patienceNanos, now);
         } else if (wasServed) {
-            arrival.limit()
-                    .served(core.nowNanos() - arrival.times().arrivedNanos(), core.nowNanos());
+            arrival.limit().served(now - arrival.times().arrivedNanos(), patienceNanos, now);
         } else {
             arrival.limit().left();
         }

@@ -72,6 +72,11 @@ public final class Router {
         default boolean reserve(long bytes) {
             return true;
         }
+
+        /** Returns after how long the client has given up on the answer; zero while it waits. */
+        default long gaveUpAfterNanos() {
+            return 0;
+        }
     }
 
     private RouterPlace place;

@@ -78,9 +78,16 @@ final class LittleCluster {
         /** For what is read for its answer. */
         long roomBytes = Long.MAX_VALUE;
 
+        long gaveUpAfterNanos;
+
         @Override
         public boolean reserve(long bytes) {
             return bytes <= roomBytes;
+        }
+
+        @Override
+        public long gaveUpAfterNanos() {
+            return gaveUpAfterNanos;
         }
 
         /** Null as long as the request runs. */

@@ -18,9 +18,13 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -203,6 +207,74 @@ class OverloadTest {
         run(2, 1, 2);
         run(3, 1, 0);
         run(5, 1, 2);
+
+        assertThat(ends).containsOnly(DONE);
+    }
+
+    /** Clients that call again at once when they are refused, or have waited for a second. */
+    private final class ImpatientClients {
+        private final Map<Client, Integer> sinceStep = new LinkedHashMap<>();
+        private int now;
+
+        /** Returns how many answers reached a client that still waited. */
+        int run(int seconds, int clients, int served) {
+            int inTime = 0;
+            for (int end = now + seconds * STEPS_PER_SECOND; now < end; now++) {
+                // They begin at different times, as real ones do.
+                for (int i = 0; i < 5 && sinceStep.size() < clients; i++) {
+                    running.add(start(WRITE));
+                    sinceStep.put(running.getLast(), now);
+                }
+                step(0, served);
+                for (Client client : List.copyOf(sinceStep.keySet())) {
+                    if (client.end() != null) {
+                        inTime += DONE.equals(client.end()) ? 1 : 0;
+                        sinceStep.remove(client);
+                    } else if (now - sinceStep.getOrDefault(client, now) >= STEPS_PER_SECOND) {
+                        client.gaveUpAfterNanos = TimeUnit.SECONDS.toNanos(1);
+                        sinceStep.remove(client);
+                    }
+                }
+            }
+            return inTime;
+        }
+    }
+
+    @Test
+    void clientsThatGiveUpAfterASecondAreServedWithinIt() {
+        ImpatientClients clients = new ImpatientClients();
+        clients.run(6, 150, 1);
+
+        assertThat(clients.run(10, 150, 1)).isGreaterThan(9 * STEPS_PER_SECOND);
+    }
+
+    @Test
+    void clientsThatGiveUpDuringAPauseOfTheLeaderHaveNothingRefused() {
+        ImpatientClients clients = new ImpatientClients();
+        clients.run(2, 20, 2);
+        clients.run(3, 20, 0);
+        clients.run(5, 20, 2);
+
+        assertThat(ends).containsOnly(DONE);
+    }
+
+    @Test
+    void theLimitThatImpatientClientsLeaveOpensForAnOperationOfHalfASecond() {
+        ImpatientClients clients = new ImpatientClients();
+        clients.run(6, 150, 1);
+        step(0, queue.size());
+
+        // The leader now serves any number of calls, each after 0.45 s.
+        Queue<Integer> arrived = new ArrayDeque<>(Collections.nCopies(45, 0));
+        for (int second = 0; second < 30; second++) {
+            ends.clear();
+            for (int i = 0; i < STEPS_PER_SECOND; i++) {
+                int due = arrived.remove();
+                int before = queue.size();
+                step(2, due);
+                arrived.add(queue.size() - before + due);
+            }
+        }
 
         assertThat(ends).containsOnly(DONE);
     }

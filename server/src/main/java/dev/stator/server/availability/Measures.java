@@ -122,7 +122,7 @@ public final class Measures {
     }
 
     /** Returns all that was counted for a kind since the process started. */
-    synchronized Counts total(Subject.Kind kind) {
+    public synchronized Counts total(Subject.Kind kind) {
         Counts copy = new Counts();
         copy.add(totals.getOrDefault(kind, new Counts()));
         return copy;

@@ -62,6 +62,11 @@ public final class ApiCall implements Router.Requester {
     }
 
     @Override
+    public long gaveUpAfterNanos() {
+        return exchange.gaveUpAfterNanos();
+    }
+
+    @Override
     public void answer(ApiResponse response) {
         exchange.answer(response);
     }

@@ -80,8 +80,15 @@ final class ApiFrontDoor {
 
     /** Answers a request whose body was dropped unread. */
     void refuse(Exchange exchange, HttpRequest request, Overload cause) {
-        operationOf(request).ifPresent(exchange::isOf);
+        noteOperation(exchange, request);
         exchange.fail(cause.error());
+    }
+
+    /** Lets a request count for its operation, even if its body is never parsed. */
+    static void noteOperation(Exchange exchange, HttpRequest request) {
+        if (request.method().equals(HttpMethod.POST)) {
+            operationOf(request).ifPresent(exchange::isOf);
+        }
     }
 
     private static Optional<Operation> operationOf(HttpRequest request) {

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Exchange extends MeasuredRequest {
     private static final AsciiString REPORT = AsciiString.cached("x-stator-report");
+
+    /** A client that closes its side sooner has only sent all, and may still read the answer. */
+    private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final HttpConnection connection;
     private final RequestId requestId = new RequestId();
@@ -37,12 +41,14 @@ final class Exchange extends MeasuredRequest {
     private boolean crossOrigin;
     private boolean keepAlive;
     private boolean readiness;
+    private long gaveUpAfterNanos;
     private final AtomicBoolean answered = new AtomicBoolean();
     private @Nullable Response response;
     private @Nullable Operation operation;
     private WaitingRequests<AccountTurns.Taker>.@Nullable Turn turn;
 
     Exchange(HttpConnection connection, HttpRequest request, Times times) {
+        super(connection.sender().account());
         this.connection = connection;
         memory = connection.sender().memory();
         reservation = new Reservation(memory);
@@ -117,6 +123,18 @@ final class Exchange extends MeasuredRequest {
     /** The request is begun in this turn of its account. */
     void begunIn(WaitingRequests<AccountTurns.Taker>.Turn taken) {
         turn = taken;
+    }
+
+    /** The client has closed the connection, or its side of it. */
+    void clientHungUp(long nowNanos) {
+        if (nowNanos - receivedAtNanos >= PATIENCE_NANOS_MIN) {
+            gaveUpAfterNanos = nowNanos - receivedAtNanos;
+        }
+    }
+
+    /** Returns zero unless the client has waited for the answer, and then hung up. */
+    long gaveUpAfterNanos() {
+        return gaveUpAfterNanos;
     }
 
     /** Whether it has an answer, or its client has gone. */

@@ -136,6 +136,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         gone = true;
+        noteHangUp();
         loop.remove(this);
         assembly.clear();
         dropParts();
@@ -221,6 +222,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         }
         if (assembly.refusal() == null && loop.turns().areTaken()) {
             awaitingTurn = exchange;
+            ApiFrontDoor.noteOperation(exchange, request);
             loop.turns().await(this, sender, assembly.body().length(), exchange.receivedAtNanos());
         } else {
             begin(exchange, request);
@@ -238,7 +240,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                 assembly.clear();
             } else {
                 exchange.begunIn(turn);
-                if (turn.isRefused()) {
+                if (turn.isRefused() || Exchange.wasGivenUp(exchange.gaveUpAfterNanos())) {
                     assembly.drop(Overload.ROUTER);
                 }
                 begin(exchange, request);
@@ -456,13 +458,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            inputEnded = true;
+            noteHangUp();
             if (state == State.LINGERING) {
                 close();
             }
             endInput();
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    private void noteHangUp() {
+        if (!inputEnded) {
+            inputEnded = true;
+            long now = System.nanoTime();
+            pending.forEach(exchange -> exchange.clientHungUp(now));
+        }
     }
 
     /** Requests that were read behind one that waits for its turn are still answered. */

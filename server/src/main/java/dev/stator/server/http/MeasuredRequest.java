@@ -7,6 +7,7 @@ import dev.stator.core.operations.api.ExecuteStatementRequest;
 import dev.stator.core.operations.api.ExecuteTransactionRequest;
 import dev.stator.core.operations.api.Operation;
 import dev.stator.core.operations.api.StatementText;
+import dev.stator.core.wire.Waiter;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.server.availability.LoopCounts;
@@ -48,6 +49,15 @@ abstract class MeasuredRequest {
     /** The further tables of a batch or a transaction. */
     private @Nullable Set<String> moreTables;
 
+    private final boolean claimsCanary;
+
+    /**
+     * @param claimedAccount what the request's head tells, which counts until it is authenticated
+     */
+    MeasuredRequest(long claimedAccount) {
+        claimsCanary = claimedAccount == Waiter.PROBES;
+    }
+
     final void isFrom(String accountId, ApiRequest read) {
         account = accountId;
         request = read;
@@ -61,7 +71,7 @@ abstract class MeasuredRequest {
     }
 
     final boolean isOfCanary() {
-        return account.equals(CanaryAccount.ID);
+        return account.isEmpty() ? claimsCanary : account.equals(CanaryAccount.ID);
     }
 
     /** The router has looked this table up for the request. */

@@ -3,8 +3,11 @@ package dev.stator.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.stator.core.availability.Subject;
 import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.server.auth.SigV4Verifier;
+import dev.stator.server.availability.Measures;
 import dev.stator.server.http.RawClient.Response;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,13 +74,17 @@ class AccountTurnsTest {
         return request.replace("Credential=key/", "Credential=%012d/".formatted(number));
     }
 
-    @Test
-    void aRequestPassesTheLongOnesThatAnotherAccountSentBefore() throws IOException {
+    private void flood() throws IOException {
         String request = ofAccount(1, RawClient.post("ListTables", LONG_BODY.length())) + LONG_BODY;
-        long beganNanos = System.nanoTime();
         for (int i = 0; i < FLOOD; i++) {
             connect().send(request);
         }
+    }
+
+    @Test
+    void aRequestPassesTheLongOnesThatAnotherAccountSentBefore() throws IOException {
+        long beganNanos = System.nanoTime();
+        flood();
         await().until(() -> held.size() >= 2);
 
         assertThat(small.exchange(ofAccount(2, RawClient.listTables("mine"))).status())
@@ -86,6 +93,42 @@ class AccountTurnsTest {
         int begun = held.size();
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNanos);
         assertThat(begun).isLessThanOrEqualTo(2 * (int) (seconds + 1));
+    }
+
+    @Test
+    void theRequestsOfClientsThatHaveGivenUpAreNotBegun() throws IOException {
+        flood();
+        // The next two are begun after a second.
+        await().until(() -> held.size() >= 4);
+        ApiCall first = held.element();
+        assertThat(first.gaveUpAfterNanos()).isZero();
+
+        for (RawClient client : clients) {
+            client.close();
+        }
+        await().until(() -> first.gaveUpAfterNanos() > TimeUnit.MILLISECONDS.toNanos(500));
+        await().until(() -> {
+            held.forEach(Servers.ECHO::handle);
+            return server.openConnections() == 0;
+        });
+
+        assertThat(held).hasSizeLessThan(FLOOD);
+    }
+
+    @Test
+    void requestsThatAreResetWhileTheyWaitForTheirTurnCountAsFailed() throws IOException {
+        Measures measures = new Measures();
+        server.countInto(measures);
+        flood();
+        // Two more are begun in each second.
+        int begun = held.size();
+        await().until(() -> held.size() >= Math.max(begun, 2) + 4);
+
+        for (RawClient client : clients) {
+            client.reset();
+        }
+
+        await().until(() -> measures.total(Subject.Kind.SERVICE).of(Access.READ).failed() == FLOOD);
     }
 
     @Test

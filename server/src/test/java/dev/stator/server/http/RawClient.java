@@ -151,6 +151,11 @@ final class RawClient implements AutoCloseable {
         }
     }
 
+    void reset() throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
+    }
+
     void shutdownOutput() throws IOException {
         socket.shutdownOutput();
     }
