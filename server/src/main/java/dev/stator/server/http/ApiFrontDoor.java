@@ -86,7 +86,7 @@ final class ApiFrontDoor {
 
     /** Lets a request count for its operation, even if its body is never parsed. */
     static void noteOperation(Exchange exchange, HttpRequest request) {
-        if (request.method().equals(HttpMethod.POST)) {
+        if (request.method().equals(HttpMethod.POST) && RequestTarget.of(request).isRoot()) {
             operationOf(request).ifPresent(exchange::isOf);
         }
     }

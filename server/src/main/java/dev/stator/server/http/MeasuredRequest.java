@@ -52,7 +52,7 @@ abstract class MeasuredRequest {
     private final boolean claimsCanary;
 
     /**
-     * @param claimedAccount what the request's head tells, which counts until it is authenticated
+     * @param claimedAccount what the request's head tells, before it is authenticated
      */
     MeasuredRequest(long claimedAccount) {
         claimsCanary = claimedAccount == Waiter.PROBES;
@@ -71,7 +71,7 @@ abstract class MeasuredRequest {
     }
 
     final boolean isOfCanary() {
-        return account.isEmpty() ? claimsCanary : account.equals(CanaryAccount.ID);
+        return account.equals(CanaryAccount.ID);
     }
 
     /** The router has looked this table up for the request. */
@@ -99,6 +99,7 @@ abstract class MeasuredRequest {
         request = null;
         if ((read == null && outcome != RequestOutcome.FAILED)
                 || operation.isForOperators()
+                || (account.isEmpty() && claimsCanary)
                 || isOfCanary()) {
             return;
         }

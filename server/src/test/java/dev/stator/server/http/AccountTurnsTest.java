@@ -5,11 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.core.availability.Subject;
 import dev.stator.core.operations.api.ListTablesRequest;
+import dev.stator.core.operations.api.Operation;
 import dev.stator.model.error.ThrottlingReason.Access;
+import dev.stator.server.auth.CanaryKey;
 import dev.stator.server.auth.SigV4Verifier;
 import dev.stator.server.availability.Measures;
 import dev.stator.server.http.RawClient.Response;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -32,13 +35,22 @@ class AccountTurnsTest {
     private final List<RawClient> clients = new ArrayList<>();
     private HttpServer server;
     private RawClient small;
+    private volatile boolean isOverloaded;
 
     /** Requests without a name are not answered. */
-    private void handle(ApiCall call) {
-        if (((ListTablesRequest) call.request()).exclusiveStartTableName().isPresent()) {
-            Servers.ECHO.handle(call);
-        } else {
-            held.add(call);
+    private final class Handler implements ApiHandler {
+        @Override
+        public void handle(ApiCall call) {
+            if (((ListTablesRequest) call.request()).exclusiveStartTableName().isPresent()) {
+                Servers.ECHO.handle(call);
+            } else {
+                held.add(call);
+            }
+        }
+
+        @Override
+        public boolean refuses(long account, Operation operation, int eventLoopIndex) {
+            return isOverloaded;
         }
     }
 
@@ -46,7 +58,8 @@ class AccountTurnsTest {
     void start() throws IOException {
         var limits = new HttpServerConfig.Limits(100, 2 << 20, 4_096, 2_048, 4, 100 << 20);
         var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
-        server = HttpServer.start(config, SigV4Verifier.permissive(), this::handle);
+        var verifier = SigV4Verifier.permissive().with(CanaryKey.random());
+        server = HttpServer.start(config, verifier, new Handler());
         small = connect();
         small.exchange(ofAccount(1, RawClient.listTables("one")));
         small.exchange(ofAccount(2, RawClient.listTables("two")));
@@ -120,15 +133,29 @@ class AccountTurnsTest {
         Measures measures = new Measures();
         server.countInto(measures);
         flood();
-        // Two more are begun in each second.
-        int begun = held.size();
-        await().until(() -> held.size() >= Math.max(begun, 2) + 4);
+        // A reset counts only after 0.5 s of waiting.
+        await().pollDelay(Duration.ofMillis(1_500)).until(() -> held.size() >= 2);
 
         for (RawClient client : clients) {
             client.reset();
         }
 
         await().until(() -> measures.total(Subject.Kind.SERVICE).of(Access.READ).failed() == FLOOD);
+    }
+
+    @Test
+    void aCanarysRequestThatIsRefusedUnparsedDoesNotCountForTheService() throws IOException {
+        Measures measures = new Measures();
+        server.countInto(measures);
+        isOverloaded = true;
+
+        String request = RawClient.listTables("one");
+        String ofCanary = request.replace("Credential=key/", "Credential=STATOR.CANARY/");
+        assertThat(small.exchange(ofCanary).status()).isEqualTo(503);
+        assertThat(small.exchange(request).status()).isEqualTo(503);
+        server.finish();
+
+        assertThat(measures.total(Subject.Kind.SERVICE).of(Access.READ).failed()).isEqualTo(1);
     }
 
     @Test
