@@ -16,6 +16,8 @@ import java.util.List;
  * @param tables the archived tables that exist, in order, the system group's first. A table that is
  *     no longer named was deleted, or is archived no longer
  * @param checkDemand each change to a value other than zero asks for a check of all objects at once
+ * @param level the feature level in force
+ * @param acceptedLosses the tables whose {@link ArchivedMoments#losses} the operator gives up
  */
 public record ArchiveAssignment(
         Claim claim,
@@ -23,11 +25,14 @@ public record ArchiveAssignment(
         List<Table> tables,
         List<Pin> pins,
         List<Contradiction> contradictions,
-        long checkDemand) {
+        long checkDemand,
+        int level,
+        List<TableId> acceptedLosses) {
     public ArchiveAssignment {
         vouched = List.copyOf(vouched);
         tables = List.copyOf(tables);
         pins = List.copyOf(pins);
+        acceptedLosses = List.copyOf(acceptedLosses);
         contradictions = List.copyOf(contradictions);
     }
 

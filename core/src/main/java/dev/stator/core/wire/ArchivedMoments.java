@@ -2,6 +2,7 @@ package dev.stator.core.wire;
 
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.model.table.TableId;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,11 +13,21 @@ import java.util.Set;
  * @param reaches by table
  * @param givenUp the archived tables that do not fit into the archive's bound of size
  * @param isFull whether pins keep the archive above the size that its bound allows
+ * @param losses the moments that damage takes from windows, unless the operator has accepted that
+ * @param lostPins the causes for the pins that damage keeps from being whole
  */
 public record ArchivedMoments(
-        Set<Pin> wholePins, Map<TableId, Reach> reaches, Set<TableId> givenUp, boolean isFull) {
+        Set<Pin> wholePins,
+        Map<TableId, Reach> reaches,
+        Set<TableId> givenUp,
+        boolean isFull,
+        List<Loss> losses,
+        Map<Pin, String> lostPins) {
     public static final ArchivedMoments NONE =
-            new ArchivedMoments(Set.of(), Map.of(), Set.of(), false);
+            new ArchivedMoments(Set.of(), Map.of(), Set.of(), false, List.of(), Map.of());
+
+    /** Moments of a table that cannot be restored, both ends included. */
+    public record Loss(TableId table, long fromMicros, long toMicros, String cause) {}
 
     /**
      * How far the archive has a table, by a measure that needs no clock.

@@ -28,9 +28,10 @@ import java.util.Optional;
  * 8   change records that are read from the log, repairs of indexes
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
  *     repairs of damaged replicas in place, the scrub, the archive
+ * 10  damage that the archive remembers, second copies of its manifests
  * </pre>
  *
- * <p>Only levels 1 and 8 have been released below the highest. The level rises by one with each
+ * <p>Only levels 1, 8 and 9 have been released below the highest. The level rises by one with each
  * release that writes or sends something new.
  */
 public final class FeatureLevel {
@@ -118,8 +119,11 @@ public final class FeatureLevel {
     /** Canaries have a table, and nodes tell them where they listen. */
     public static final int CANARIES = 9;
 
+    /** Manifests have version 2. They and the parts of the system group are stored twice. */
+    public static final int MANIFESTS_2 = 10;
+
     /** The highest level that this version knows. */
-    public static final int HIGHEST = 9;
+    public static final int HIGHEST = 10;
 
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(

@@ -144,7 +144,9 @@ final class ArchiveControl {
                         tables.all(),
                         tables.pins(),
                         poll.contradictions(),
-                        checkDemand);
+                        checkDemand,
+                        context.records().level(),
+                        List.of());
         if (!assignment.equals(assigned)) {
             assigned = assignment;
             port.assign(assignment);

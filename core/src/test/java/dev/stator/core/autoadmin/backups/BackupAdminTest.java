@@ -52,7 +52,10 @@ class BackupAdminTest {
     void createSource() {
         world.hosts.forEach((id, host) -> {
             ScriptedNode node = new ScriptedNode(world, () -> Optional.of(windows));
-            node.moments = () -> new ArchivedMoments(wholePins, reaches, Set.of(), isFull);
+            node.moments =
+                    () ->
+                            new ArchivedMoments(
+                                    wholePins, reaches, Set.of(), isFull, List.of(), Map.of());
             nodes.put(id, node);
             host.archive = Optional.of(node);
             host.worker = node;

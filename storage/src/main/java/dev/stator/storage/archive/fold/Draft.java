@@ -6,6 +6,7 @@ import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.core.wire.ArchivedMoments.Reach;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
@@ -48,6 +49,7 @@ final class Draft {
     private long fullMergeMicros;
     private long finishedMicros;
     private long layersBegun;
+    private int level;
     private long nowMicros;
     private boolean takesEveryTable;
     private boolean isFull;
@@ -62,6 +64,7 @@ final class Draft {
         this.options = options;
         this.token = token;
         this.number = number;
+        level = manifest.head().version() >= 2 ? FeatureLevel.MANIFESTS_2 : FeatureLevel.ARCHIVE;
         fullMergeMicros = manifest.head().fullMergeMicros();
         finishedMicros = manifest.head().publishedMicros();
         layers = new ArrayList<>(manifest.layers());
@@ -79,6 +82,16 @@ final class Draft {
         if (fullMergeMicros == 0 || fullMergeMicros > micros) {
             fullMergeMicros = micros;
         }
+    }
+
+    /** Returns the feature level that is known to be in force. */
+    int level() {
+        return level;
+    }
+
+    void raise(int inForce) {
+        isChanged |= inForce > level;
+        level = Math.max(level, inForce);
     }
 
     long number() {
@@ -114,7 +127,12 @@ final class Draft {
         isChanged = false;
         number++;
         return new Manifest(
-                new Manifest.Head(number, token, nowMicros, fullMergeMicros),
+                new Manifest.Head(
+                        level >= FeatureLevel.MANIFESTS_2 ? 2 : 1,
+                        number,
+                        token,
+                        nowMicros,
+                        fullMergeMicros),
                 folded,
                 layers,
                 histories(),
@@ -174,6 +192,7 @@ final class Draft {
     }
 
     void follow(ArchiveAssignment assignment) {
+        raise(assignment.level());
         Map<TableId, List<Long>> pins = new HashMap<>();
         for (Pin pin : assignment.pins()) {
             pins.computeIfAbsent(pin.table(), _ -> new ArrayList<>()).add(pin.micros());

@@ -2,6 +2,7 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.log.LogObjectName;
@@ -59,6 +60,7 @@ public final class LastFold {
         draft = new Draft(published, head.number(), head.token(), options);
         draft.tick(head.publishedMicros());
         draft.takeEveryTable();
+        draft.raise(FeatureLevel.HIGHEST);
         logs = new LogObjects(epoch.cluster(), published.folded());
         fold = new Fold(epoch, options, draft, logs, new Trash(epoch, draft));
     }

@@ -62,7 +62,7 @@ final class Published {
     }
 
     ArchivedMoments moments(boolean isFull) {
-        return new ArchivedMoments(wholePins, reaches, givenUp, isFull);
+        return new ArchivedMoments(wholePins, reaches, givenUp, isFull, List.of(), Map.of());
     }
 
     ArchiveStatus.Manifest summary() {

@@ -20,9 +20,12 @@ public record Manifest(
         List<TableHistory> tables,
         List<Finding> findings) {
 
+    /** The highest version of the format. */
+    public static final int VERSION = 2;
+
     /** Stands for the manifest of an epoch that has none. */
     public static final Manifest NONE =
-            new Manifest(new Head(0, 0, 0, 0), List.of(), List.of(), List.of(), List.of());
+            new Manifest(new Head(1, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of());
 
     public Manifest {
         folded = List.copyOf(folded);
@@ -32,11 +35,13 @@ public record Manifest(
     }
 
     /**
+     * @param version of the format. Version 1 stores nothing that version 2 has added
      * @param number counts the epoch's manifests from 1
      * @param token of the tenure that has published it
      * @param fullMergeMicros when the last merge of all layers began
      */
-    public record Head(long number, long token, long publishedMicros, long fullMergeMicros) {}
+    public record Head(
+            int version, long number, long token, long publishedMicros, long fullMergeMicros) {}
 
     public Optional<TableHistory> table(TableId id) {
         return tables.stream().filter(table -> table.id().equals(id)).findFirst();

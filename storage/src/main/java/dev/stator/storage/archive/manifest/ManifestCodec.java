@@ -36,9 +36,17 @@ final class ManifestCodec {
                     Kind.TOO_LARGE,
                     Kind.LATE_WRITE);
 
-    private ManifestCodec() {}
+    private final int version;
+
+    private ManifestCodec(int version) {
+        this.version = version;
+    }
 
     static byte[] encode(Manifest manifest) {
+        return new ManifestCodec(manifest.head().version()).write(manifest);
+    }
+
+    private byte[] write(Manifest manifest) {
         BinaryWriter out = new BinaryWriter();
         Manifest.Head head = manifest.head();
         out.writeVarint(head.number());
@@ -54,11 +62,15 @@ final class ManifestCodec {
     /**
      * @throws MalformedEncodingException if the bytes are no manifest
      */
-    static Manifest decode(byte[] bytes) {
-        BinaryReader in = new BinaryReader(bytes);
+    static Manifest decode(int version, byte[] bytes) {
+        return new ManifestCodec(version).manifest(new BinaryReader(bytes));
+    }
+
+    private Manifest manifest(BinaryReader in) {
         Manifest manifest =
                 new Manifest(
                         new Manifest.Head(
+                                version,
                                 in.readVarint(),
                                 in.readFixed64(),
                                 in.readVarint(),

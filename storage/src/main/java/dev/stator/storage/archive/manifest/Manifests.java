@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  */
 public final class Manifests {
     private static final int MAGIC = 0x53544D46;
-    private static final int VERSION = 1;
+
     private static final int HEAD_BYTES = 2 * Integer.BYTES;
     private static final int CONTENT_BYTES_MAX =
             ObjectStore.OBJECT_BYTES_MAX - HEAD_BYTES - BlockSeal.OVERHEAD_BYTES_MAX;
@@ -91,13 +91,13 @@ public final class Manifests {
         }
         int version = bytes.getInt();
         byte[] content = epoch.seal().open(name, version, bytes, CONTENT_BYTES_MAX);
-        if (version != VERSION) {
+        if (version < 1 || version > Manifest.VERSION) {
             throw new IOException(
                     "the manifest %s has version %d of the format, and this release reads version %d"
-                            .formatted(name, version, VERSION));
+                            .formatted(name, version, Manifest.VERSION));
         }
         try {
-            return ManifestCodec.decode(content);
+            return ManifestCodec.decode(version, content);
         } catch (MalformedEncodingException e) {
             throw new DamagedObjectException(name, "it has " + e.getMessage());
         }
@@ -116,9 +116,10 @@ public final class Manifests {
                     "the manifest %s would have %d bytes, and the format allows %d"
                             .formatted(name, content.length, CONTENT_BYTES_MAX));
         }
-        byte[] sealed = epoch.seal().seal(name, VERSION, content);
+        int version = manifest.head().version();
+        byte[] sealed = epoch.seal().seal(name, version, content);
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + sealed.length);
-        bytes.putInt(MAGIC).putInt(VERSION).put(sealed);
+        bytes.putInt(MAGIC).putInt(version).put(sealed);
         return epoch.store().create(name, bytes.array()) && numbersAbove(number).isEmpty();
     }
 }

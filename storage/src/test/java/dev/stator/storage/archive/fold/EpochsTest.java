@@ -10,6 +10,7 @@ import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.core.wire.ArchiveStatus.State;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.ArchiveKey;
@@ -87,7 +88,14 @@ class EpochsTest {
         List<Vouched> vouched = List.of(archive.assignment().vouched().get(1));
         ArchiveAssignment stale =
                 new ArchiveAssignment(
-                        claim, vouched, archive.assignment().tables(), List.of(), List.of(), 0);
+                        claim,
+                        vouched,
+                        archive.assignment().tables(),
+                        List.of(),
+                        List.of(),
+                        0,
+                        FeatureLevel.HIGHEST,
+                        List.of());
         for (int i = 0; i < 20; i++) {
             deposed.step(stale, archive.nowMicros);
         }

@@ -11,6 +11,7 @@ import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -46,6 +47,8 @@ final class TestArchive {
     long nowMicros = 1_800_000_000L * SECOND;
     boolean isConfirmed = true;
     long checkDemand;
+    int level = FeatureLevel.HIGHEST;
+    List<TableId> acceptedLosses = List.of();
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
     final Map<TableId, ArchiveAssignment.Table> tables = new TreeMap<>();
     final List<Pin> pins = new ArrayList<>();
@@ -111,7 +114,9 @@ final class TestArchive {
                 List.copyOf(tables.values()),
                 pins,
                 contradictions,
-                checkDemand);
+                checkDemand,
+                level,
+                acceptedLosses);
     }
 
     boolean step() {
