@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-core</artifactId></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-interchange</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><classifier>linux64</classifier></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -4,10 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.Installed;
 import dev.stator.server.archive.S3ObjectStore;
-import dev.stator.server.buckets.Bucket;
 import dev.stator.server.buckets.S3Buckets;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.transfer.Bucket;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

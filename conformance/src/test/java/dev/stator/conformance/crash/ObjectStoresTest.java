@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.transfer.TransferSpec;
-import dev.stator.server.buckets.Bucket;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore.Listed;
+import dev.stator.storage.transfer.Bucket;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;

@@ -46,7 +46,7 @@ class ArchitectureTest {
                 .whereLayer("tools")
                 .mayOnlyBeAccessedByLayers("benchmarks")
                 .whereLayer("interchange")
-                .mayOnlyBeAccessedByLayers("server", "tools", "benchmarks")
+                .mayOnlyBeAccessedByLayers("storage", "server", "simulator", "tools", "benchmarks")
                 .whereLayer("storage")
                 .mayOnlyBeAccessedByLayers("server", "simulator", "benchmarks")
                 .whereLayer("core")

@@ -12,6 +12,8 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
+import dev.stator.storage.transfer.Bucket;
+import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -4,6 +4,8 @@ import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.interchange.Shown;
 import dev.stator.model.Utf8;
+import dev.stator.storage.transfer.Bucket;
+import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

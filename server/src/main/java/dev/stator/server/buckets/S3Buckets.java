@@ -4,6 +4,8 @@ import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.transfer.TransferSpec;
 import dev.stator.interchange.files.ExportLayout;
 import dev.stator.server.archive.S3Clients;
+import dev.stator.storage.transfer.Bucket;
+import dev.stator.storage.transfer.BucketException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

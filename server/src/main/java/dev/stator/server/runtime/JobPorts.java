@@ -1,7 +1,10 @@
 package dev.stator.server.runtime;
 
 import dev.stator.core.jobs.LoadPort;
+import dev.stator.core.transfer.BucketPath;
 import dev.stator.server.buckets.Buckets;
+import dev.stator.storage.transfer.Bucket;
+import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -17,4 +20,9 @@ public record JobPorts(LoadPort loads, Optional<Buckets> buckets) {
                     (_, _, then) ->
                             then.accept(new LoadPort.Deferred("The process has no request router")),
                     Optional.empty());
+
+    Bucket bucket(String accountId, BucketPath path) throws IOException {
+        return buckets.orElseThrow(() -> new IOException("this node has no buckets"))
+                .open(accountId, path);
+    }
 }

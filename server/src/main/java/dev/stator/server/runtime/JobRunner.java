@@ -10,13 +10,13 @@ import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.archive.OldArchiveRunner;
 import dev.stator.server.archive.PacedStep;
 import dev.stator.server.archive.StepThread;
-import dev.stator.server.transfer.TransferRuns;
 import dev.stator.storage.archive.jobs.ArchiveSource;
 import dev.stator.storage.archive.jobs.ArchiveWorker;
 import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.jobs.JobRun;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.old.OldSource;
+import dev.stator.storage.transfer.TransferRuns;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -48,7 +48,7 @@ final class JobRunner implements AutoCloseable {
         worker =
                 new ArchiveWorker(
                         source,
-                        new TransferRuns(plan.jobs().buckets(), source),
+                        new TransferRuns(plan.jobs()::bucket, source, System::currentTimeMillis),
                         new JobRun.Surroundings(
                                 counted(plan.jobs().loads()), System::nanoTime, this::wake));
         steps = new PacedStep(worker::step, new Pace(LEAST_PART), clientLoad);

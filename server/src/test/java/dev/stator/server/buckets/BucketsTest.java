@@ -10,6 +10,8 @@ import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.EmbeddedFlags;
 import dev.stator.server.launch.StartException;
+import dev.stator.storage.transfer.Bucket;
+import dev.stator.storage.transfer.BucketException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
-package dev.stator.server.transfer;
+package dev.stator.storage.transfer;
 
 import dev.stator.core.transfer.TransferSpec;
-import dev.stator.server.buckets.Bucket;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.stator.server.transfer;
+package dev.stator.storage.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,7 +29,6 @@ import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
-import dev.stator.server.buckets.BucketException;
 import dev.stator.storage.archive.jobs.ItemSource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -253,7 +252,7 @@ class TransferRunsTest {
                 };
         return new ExportRun(
                 new ExportRecords(source, new JobOrder.Export(export, 1), from),
-                new ExportFiles(export, bucket),
+                new ExportFiles(export, bucket, () -> 3_000),
                 from);
     }
 

@@ -1,4 +1,4 @@
-package dev.stator.server.transfer;
+package dev.stator.storage.transfer;
 
 import dev.stator.core.jobs.FileProgress;
 import dev.stator.core.jobs.FileProgress.Position;
@@ -15,8 +15,6 @@ import dev.stator.model.Item;
 import dev.stator.model.ItemSize;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.server.buckets.Bucket;
-import dev.stator.server.buckets.BucketException;
 import dev.stator.storage.archive.jobs.Loader;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package dev.stator.server.buckets;
+package dev.stator.storage.transfer;
 
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.TransferFailure;
@@ -13,7 +13,7 @@ public final class BucketException extends JobFailedException {
         super(new TransferFailure(code, message).toString());
     }
 
-    static BucketException denied(String message) {
+    public static BucketException denied(String message) {
         return new BucketException(TransferFailure.ACCESS_DENIED, message);
     }
 
@@ -24,7 +24,7 @@ public final class BucketException extends JobFailedException {
     }
 
     /** Refuses a key that could lead out of its bucket. */
-    static void checkKey(String key) throws BucketException {
+    public static void checkKey(String key) throws BucketException {
         if (!BucketPath.isPlainKey(key)) {
             throw denied(
                     "The key '"

@@ -1,4 +1,4 @@
-package dev.stator.server.transfer;
+package dev.stator.storage.transfer;
 
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.operations.context.TableReference;
@@ -11,8 +11,6 @@ import dev.stator.interchange.ion.IonExportWriter;
 import dev.stator.interchange.json.JsonExportWriter;
 import dev.stator.model.Bytes;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.server.buckets.Bucket;
-import dev.stator.server.buckets.BucketException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -21,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -39,12 +38,14 @@ final class ExportFiles {
     private final Transfer export;
     private final TransferSpec.Export spec;
     private final Bucket bucket;
+    private final LongSupplier wallMillis;
     private final ExportLayout layout;
 
     /** What the keys of the data files begin with. */
     private final String dataPrefix;
 
-    ExportFiles(Transfer export, Bucket bucket) {
+    ExportFiles(Transfer export, Bucket bucket, LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
         this.export = export;
         this.spec = (TransferSpec.Export) export.spec();
         this.bucket = bucket;
@@ -112,7 +113,7 @@ final class ExportFiles {
                         TableReference.arn(export.region(), table.accountId(), table.name()),
                         table.id().toUuid(),
                         Instant.ofEpochMilli(export.startedMillis()),
-                        Instant.now(),
+                        Instant.ofEpochMilli(wallMillis.getAsLong()),
                         Instant.ofEpochMilli(export.atMillis()),
                         spec.increment()
                                 .map(increment ->

@@ -1,4 +1,4 @@
-package dev.stator.server.transfer;
+package dev.stator.storage.transfer;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import dev.stator.core.transfer.Transfer;
@@ -13,7 +13,6 @@ import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.PlainTypes;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.server.buckets.Bucket;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,21 +1,21 @@
-package dev.stator.server.transfer;
+package dev.stator.storage.transfer;
 
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.transfer.Transfer;
-import dev.stator.server.buckets.Bucket;
-import dev.stator.server.buckets.Buckets;
 import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.jobs.JobRun;
 import java.io.IOException;
-import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Begins the runs of exports and imports. */
 public final class TransferRuns implements JobRun.Opener {
-    private final Optional<Buckets> buckets;
+    private final Bucket.Opener buckets;
+    private final LongSupplier wallMillis;
     private final ItemSource archive;
 
-    public TransferRuns(Optional<Buckets> buckets, ItemSource archive) {
+    public TransferRuns(Bucket.Opener buckets, ItemSource archive, LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
         this.buckets = buckets;
         this.archive = archive;
     }
@@ -25,7 +25,8 @@ public final class TransferRuns implements JobRun.Opener {
             throws IOException {
         return switch (task) {
             case JobOrder.Export export -> {
-                ExportFiles files = new ExportFiles(export.transfer(), bucketOf(export.transfer()));
+                ExportFiles files =
+                        new ExportFiles(export.transfer(), bucketOf(export.transfer()), wallMillis);
                 files.begin();
                 yield new ExportRun(new ExportRecords(archive, export, from), files, from);
             }
@@ -39,7 +40,6 @@ public final class TransferRuns implements JobRun.Opener {
     }
 
     private Bucket bucketOf(Transfer transfer) throws IOException {
-        return buckets.orElseThrow(() -> new IOException("this node has no buckets"))
-                .open(transfer.table().accountId(), transfer.spec().path());
+        return buckets.open(transfer.table().accountId(), transfer.spec().path());
     }
 }

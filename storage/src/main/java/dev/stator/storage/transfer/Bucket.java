@@ -1,5 +1,6 @@
-package dev.stator.server.buckets;
+package dev.stator.storage.transfer;
 
+import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.TransferSpec;
 import java.io.IOException;
 import java.util.List;
@@ -23,6 +24,11 @@ public interface Bucket {
      */
     record Listed(String key, long sizeBytes, String version) {}
 
+    /** Decides which account reaches which bucket. */
+    interface Opener {
+        Bucket open(String accountId, BucketPath path) throws IOException;
+    }
+
     /**
      * Lists the objects whose keys begin with the prefix, in an order that stays the same. Within a
      * folder, it is that of their keys. Fewer than {@link #LIST_MAX} means that there are no more.
@@ -36,6 +42,14 @@ public interface Bucket {
 
     /** Reads a range that lies within an object. It fails if the object has changed. */
     byte[] read(Listed object, long offset, int length) throws IOException;
+
+    /**
+     * Returns whether the object is encrypted with a key of KMS or of a client. Its ETag then looks
+     * like its MD5, and is not.
+     */
+    default boolean hasOpaqueVersion(Listed object) throws IOException {
+        return false;
+    }
 
     /** Creates or replaces an object, atomically and durably. */
     void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException;

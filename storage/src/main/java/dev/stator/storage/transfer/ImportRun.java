@@ -1,4 +1,4 @@
-package dev.stator.server.transfer;
+package dev.stator.storage.transfer;
 
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
