@@ -87,12 +87,13 @@ final class ArchivedHistory {
                         random.nextBoolean(),
                         500 + random.nextLong(2_500),
                         isSkewed ? SKEWED_SETTLE_LAG_MILLIS : random.nextInt(3) * 500L,
-                        isSmall ? SMALL_SPOOL_BYTES : Long.MAX_VALUE / 4);
+                        isSmall ? SMALL_SPOOL_BYTES : Long.MAX_VALUE / 4,
+                        SimulatedArchive.Keeping.USUAL);
         mayLoseEntries = isSmall || swarm.brings(Fault.DAMAGE) || swarm.brings(Fault.DISK);
         cluster.addArchive(archive);
         checkers.restores().turnOn();
         checker = new ArchiveChecker(cluster, archive, checkers.violations());
-        faults = new ObjectStoreFaults(cluster, archive.store(), random.nextInt(4) == 0);
+        faults = new ObjectStoreFaults(cluster, archive, random.nextInt(4) == 0);
         client = new RestoreClient(workload, this::mayHaveGaps);
     }
 

@@ -242,7 +242,8 @@ class BackgroundWorkTest {
                         false,
                         30_000,
                         0,
-                        Long.MAX_VALUE / 4));
+                        Long.MAX_VALUE / 4,
+                        SimulatedArchive.Keeping.USUAL));
         int items = 128;
         one.fill(items, LARGE_BYTES);
         if (isBusy) {

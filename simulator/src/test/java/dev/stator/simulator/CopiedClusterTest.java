@@ -36,7 +36,14 @@ class CopiedClusterTest {
             SimulatedObjectStore store = new SimulatedObjectStore(simulation);
             archive =
                     new SimulatedArchive(
-                            store, new UUID(1, 2), BlockSeal.PLAIN, true, 500, 0, 1L << 30);
+                            store,
+                            new UUID(1, 2),
+                            BlockSeal.PLAIN,
+                            true,
+                            500,
+                            0,
+                            1L << 30,
+                            SimulatedArchive.Keeping.USUAL);
             cluster.addArchive(archive);
             checker = new ArchiveChecker(cluster, archive, violations);
             createTable(2);
@@ -71,9 +78,9 @@ class CopiedClusterTest {
 
         Map<String, Bytes> objectsOf(long epoch) throws IOException {
             Map<String, Bytes> objects = new TreeMap<>();
-            for (String name : archive.store().names()) {
+            for (String name : archive.place().names()) {
                 if (name.contains("/" + Epoch.digits(epoch) + "/")) {
-                    objects.put(name, Bytes.wrap(archive.store().contents().read(name)));
+                    objects.put(name, Bytes.wrap(archive.place().contents().read(name)));
                 }
             }
             return objects;

@@ -57,7 +57,7 @@ public final class ArchiveChecker {
     private ArchiveReader reader(ArchiveStatus status) throws IOException {
         Epoch epoch =
                 new Epoch(
-                        archive.store().contents(),
+                        archive.place().contents(),
                         archive.seal(),
                         archive.cluster().toString(),
                         status.epoch());

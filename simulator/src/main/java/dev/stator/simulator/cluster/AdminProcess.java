@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.AutoAdmin;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.routing.RouterLimits;
@@ -86,6 +87,21 @@ final class AdminProcess {
         @Override
         public JobWorker jobWorker() {
             return process.archive().map(ArchiveProcess::jobWorker).orElse(JobWorker.NONE);
+        }
+
+        @Override
+        public Optional<OldArchivePort> oldArchives() {
+            return process.archive().map(ArchiveProcess::oldArchives);
+        }
+
+        @Override
+        public boolean hasBuckets() {
+            return true;
+        }
+
+        @Override
+        public long incrementMillisMin() {
+            return 1;
         }
 
         @Override

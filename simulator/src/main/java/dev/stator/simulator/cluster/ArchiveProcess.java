@@ -1,6 +1,7 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
@@ -15,6 +16,7 @@ final class ArchiveProcess implements ArchivePort {
     private final SimulatedArchive archive;
     private final SplittableRandom random;
     private final ArchivistProcess archivist;
+    private final OldArchiveProcess old;
     private final JobProcess jobs;
     private final WitnessProcess witness;
 
@@ -23,7 +25,8 @@ final class ArchiveProcess implements ArchivePort {
         this.archive = archive;
         this.random = process.simulation().split();
         this.archivist = new ArchivistProcess(process, archive);
-        this.jobs = new JobProcess(process, archive);
+        this.old = new OldArchiveProcess(process, archive);
+        this.jobs = new JobProcess(process, archive, old.archives());
         this.witness = new WitnessProcess(process, archive);
     }
 
@@ -33,7 +36,12 @@ final class ArchiveProcess implements ArchivePort {
 
     void start() {
         archivist.start();
+        old.start();
         jobs.start();
+    }
+
+    OldArchivePort oldArchives() {
+        return old.archives();
     }
 
     JobWorker jobWorker() {
@@ -47,7 +55,7 @@ final class ArchiveProcess implements ArchivePort {
 
     @Override
     public String location() {
-        return "simulated";
+        return archive.keeping().place();
     }
 
     @Override

@@ -15,24 +15,11 @@ final class ArchivistProcess {
     /** A hole is waited for longer than faults last. */
     private static final long HOLE_WAIT_MICROS = TimeUnit.SECONDS.toMicros(40);
 
-    /** A history has several checks of all objects, and several merges of all layers. */
-    private static final long PERIOD_MICROS = TimeUnit.SECONDS.toMicros(15);
-
     /** Readers meet layers that are deleted. */
     private static final long GRACE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 
     /** Layers have several parts, and a base several layers. */
     private static final long MEMORY_BYTES = 512 << 10;
-
-    private static final ArchivistOptions OPTIONS =
-            new ArchivistOptions(
-                    MEMORY_BYTES,
-                    HOLE_WAIT_MICROS,
-                    0,
-                    PERIOD_MICROS,
-                    PERIOD_MICROS,
-                    GRACE_MICROS,
-                    ArchivistOptions.of(MEMORY_BYTES).slackMicros());
 
     private final ArchiveHost process;
     private final StepProcess thread;
@@ -42,10 +29,24 @@ final class ArchivistProcess {
 
     ArchivistProcess(ArchiveHost process, SimulatedArchive archive) {
         this.process = process;
-        this.thread = new StepProcess(process, archive.store());
+        this.thread = new StepProcess(process, archive);
         this.archivist =
                 new Archivist(
-                        thread.store(), archive.seal(), archive.cluster().toString(), OPTIONS);
+                        thread.store(),
+                        archive.seal(),
+                        archive.cluster().toString(),
+                        options(archive.keeping()));
+    }
+
+    private static ArchivistOptions options(SimulatedArchive.Keeping keeping) {
+        return new ArchivistOptions(
+                MEMORY_BYTES,
+                HOLE_WAIT_MICROS,
+                keeping.sizeBoundBytes(),
+                keeping.periodMicros(),
+                keeping.periodMicros(),
+                GRACE_MICROS,
+                ArchivistOptions.of(MEMORY_BYTES).slackMicros());
     }
 
     void start() {

@@ -6,7 +6,12 @@ import dev.stator.model.table.TableId;
 import dev.stator.simulator.plant.WrongArchives;
 import dev.stator.storage.archive.jobs.ArchiveSource;
 import dev.stator.storage.archive.jobs.ArchiveWorker;
+import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.storage.archive.jobs.JobRun;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.old.OldArchives;
+import dev.stator.storage.archive.old.OldSource;
+import dev.stator.storage.transfer.TransferRuns;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -19,15 +24,21 @@ final class JobProcess {
     private final StepProcess thread;
     private final ArchiveWorker worker;
 
-    JobProcess(ArchiveHost process, SimulatedArchive archive) {
+    JobProcess(ArchiveHost process, SimulatedArchive archive, OldArchives old) {
         this.process = process;
-        this.thread = new StepProcess(process, archive.store());
+        this.thread = new StepProcess(process, archive);
         String cluster = archive.cluster().toString();
-        ArchiveSource source =
+        ArchiveSource own =
                 new ArchiveSource(
                         epoch -> new Epoch(thread.store(), archive.seal(), cluster, epoch),
                         READER_BYTES);
-        this.worker = new ArchiveWorker(source, this::load, process::clockNanos, thread::wake);
+        ItemSource source = new OldSource(own, old, READER_BYTES);
+        SimulatedBucket bucket = new SimulatedBucket(thread.client(), archive.store().bucket());
+        this.worker =
+                new ArchiveWorker(
+                        source,
+                        new TransferRuns((_, _) -> bucket, source, process::wallClockMillis),
+                        new JobRun.Surroundings(this::load, process::clockNanos, thread::wake));
     }
 
     void start() {

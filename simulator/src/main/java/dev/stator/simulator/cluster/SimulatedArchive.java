@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.storage.archive.objects.BlockSeal;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The archive that all nodes of a simulated cluster are configured with.
@@ -16,4 +17,54 @@ public record SimulatedArchive(
         boolean archivesAll,
         long uploadPeriodMillis,
         long settleLagMillis,
-        long spoolBytesMax) {}
+        long spoolBytesMax,
+        Keeping keeping) {
+    /**
+     * Where and how the objects are kept.
+     *
+     * @param sizeBoundBytes zero for no bound
+     * @param periodMicros between two checks of all objects, and two merges of all layers
+     */
+    public record Keeping(String place, long sizeBoundBytes, long periodMicros) {
+        /** A history has several checks and merges. */
+        public static final Keeping USUAL =
+                new Keeping("simulated", 0, TimeUnit.SECONDS.toMicros(15));
+
+        public Keeping at(String other) {
+            return new Keeping(other, sizeBoundBytes, periodMicros);
+        }
+
+        public Keeping within(long bytes) {
+            return new Keeping(place, bytes, periodMicros);
+        }
+    }
+
+    public SimulatedArchive with(Keeping other) {
+        return new SimulatedArchive(
+                store,
+                cluster,
+                seal,
+                archivesAll,
+                uploadPeriodMillis,
+                settleLagMillis,
+                spoolBytesMax,
+                other);
+    }
+
+    /** Returns the same settings for another cluster. */
+    public SimulatedArchive of(UUID other) {
+        return new SimulatedArchive(
+                store,
+                other,
+                seal,
+                archivesAll,
+                uploadPeriodMillis,
+                settleLagMillis,
+                spoolBytesMax,
+                keeping);
+    }
+
+    public SimulatedPlace place() {
+        return store.place(keeping.place());
+    }
+}

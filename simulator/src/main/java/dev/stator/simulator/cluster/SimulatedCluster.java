@@ -126,6 +126,14 @@ public final class SimulatedCluster {
     private List<SimulatedNode> listed;
 
     public SimulatedCluster(Simulation simulation, Setup setup, ClusterObserver observer) {
+        this(simulation, setup, observer, List.of());
+    }
+
+    /**
+     * @param identities of the machines; empty for new ones
+     */
+    private SimulatedCluster(
+            Simulation simulation, Setup setup, ClusterObserver observer, List<NodeId> identities) {
         this.simulation = simulation;
         this.setup = setup;
         this.observer = observer;
@@ -139,8 +147,9 @@ public final class SimulatedCluster {
         for (int i = 0; i < roles.size(); i++) {
             // The first bits are the node's name, so that ballots can be read.
             long high = ((long) (FIRST_NAME + i) << NAME_SHIFT) | (random.nextLong() >>> 16);
-            uuids.add(new UUID(high, random.nextLong()));
-            NodeId id = new NodeId(high, uuids.getLast().getLeastSignificantBits());
+            NodeId id =
+                    identities.isEmpty() ? new NodeId(high, random.nextLong()) : identities.get(i);
+            uuids.add(new UUID(id.high(), id.low()));
             places.add(new ClusterNode(id, letter(i % zones), letter(i), "", false, roles.get(i)));
         }
         int first = places.size() - setup.latecomers();
@@ -152,6 +161,13 @@ public final class SimulatedCluster {
             (i < first ? nodes : apart).put(place.node(), machine);
         }
         this.listed = List.copyOf(nodes.sequencedValues());
+    }
+
+    /** Returns machines on a network of their own, with copies of the founders' directories. */
+    public SimulatedCluster copy() {
+        SimulatedCluster copy = new SimulatedCluster(simulation, setup, observer, nodeIds());
+        listed.forEach(node -> copy.node(node.id()).takeDirectoryOf(node));
+        return copy;
     }
 
     /** Of all machines, those that join later last. */
@@ -186,7 +202,7 @@ public final class SimulatedCluster {
         return scrub;
     }
 
-    /** Gives the nodes an archive. None may have started yet. */
+    /** Gives the nodes an archive, from their next start on. */
     public void addArchive(SimulatedArchive added) {
         archive = Optional.of(added);
     }

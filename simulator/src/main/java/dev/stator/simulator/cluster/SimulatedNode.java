@@ -502,6 +502,12 @@ public final class SimulatedNode {
         }
     }
 
+    void takeDirectoryOf(SimulatedNode original) {
+        disk.restore(original.disk.image());
+        store = original.store.copyOfDurable();
+        known = original.known;
+    }
+
     void heardOf(NodeId peer, RunHistory theirs) {
         heardOf.merge(peer, theirs.incarnation(), Math::max);
     }

@@ -3,15 +3,15 @@ package dev.stator.simulator.cluster;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore.Listed;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /**
  * The object store of a history, and its faults. A call takes effect within one event, and its
@@ -34,7 +34,8 @@ public final class SimulatedObjectStore {
 
     private final Simulation simulation;
     private final SplittableRandom random;
-    private final MemoryObjectStore objects = new MemoryObjectStore();
+    private final Map<String, SimulatedPlace> places = new TreeMap<>();
+    private final NavigableMap<String, byte[]> bucket = new TreeMap<>();
     private Conditions conditions = Conditions.CALM;
     private long calls;
 
@@ -47,20 +48,14 @@ public final class SimulatedObjectStore {
         conditions = changed;
     }
 
-    /** Returns the objects themselves, for checkers and faults. */
-    public MemoryObjectStore contents() {
-        return objects;
+    /** Returns a place for archives, which is empty at first. */
+    public SimulatedPlace place(String name) {
+        return places.computeIfAbsent(name, _ -> new SimulatedPlace(simulation, random));
     }
 
-    /** Returns the names of all objects. */
-    public List<String> names() {
-        List<String> names = new ArrayList<>();
-        List<Listed> page;
-        do {
-            page = objects.list("", names.isEmpty() ? "" : names.getLast(), ObjectStore.LIST_MAX);
-            page.forEach(object -> names.add(object.name()));
-        } while (page.size() == ObjectStore.LIST_MAX);
-        return names;
+    /** Returns the objects of exports and imports, by key. */
+    public NavigableMap<String, byte[]> bucket() {
+        return bucket;
     }
 
     /** Returns how many calls the nodes have made. */
@@ -68,24 +63,12 @@ public final class SimulatedObjectStore {
         return calls;
     }
 
-    /** Flips one bit of an object. */
-    public void alter(String name) {
-        try {
-            byte[] bytes = objects.read(name);
-            bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-            objects.delete(name);
-            objects.create(name, bytes);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     Client connect(NodeId node) {
         return new Client(node);
     }
 
     /** The connection of one thread of a node. */
-    final class Client implements ObjectStore {
+    final class Client {
         private final NodeId node;
         private long spentNanos;
 
@@ -103,7 +86,7 @@ public final class SimulatedObjectStore {
         /**
          * @param effect what the call changes, if it is done without an answer
          */
-        private void call(Runnable effect) throws IOException {
+        void call(Runnable effect) throws IOException {
             calls++;
             spentNanos += random.nextLong(conditions.callNanosMax());
             if (conditions.cutOff().contains(node)) {
@@ -121,34 +104,47 @@ public final class SimulatedObjectStore {
             }
         }
 
+        ObjectStore at(String place) {
+            return new Access(this, place(place));
+        }
+    }
+
+    private record Access(Client client, SimulatedPlace place) implements ObjectStore {
+        private void call(Runnable effect) throws IOException {
+            if (place.isMissing()) {
+                throw new IOException("the bucket does not exist");
+            }
+            client.call(effect);
+        }
+
         @Override
         public boolean create(String name, byte[] bytes) throws IOException {
-            call(() -> objects.create(name, bytes));
-            return objects.create(name, bytes);
+            call(() -> place.create(name, bytes));
+            return place.create(name, bytes);
         }
 
         @Override
         public byte[] read(String name) throws IOException {
             call(() -> {});
-            return objects.read(name);
+            return place.answer(name, place.contents().read(name));
         }
 
         @Override
         public byte[] read(String name, long offset, int length) throws IOException {
             call(() -> {});
-            return objects.read(name, offset, length);
+            return place.answer(name, place.contents().read(name, offset, length));
         }
 
         @Override
         public List<Listed> list(String prefix, String after, int limit) throws IOException {
             call(() -> {});
-            return objects.list(prefix, after, limit);
+            return place.contents().list(prefix, after, limit);
         }
 
         @Override
         public void delete(String name) throws IOException {
-            call(() -> objects.delete(name));
-            objects.delete(name);
+            call(() -> place.delete(name));
+            place.delete(name);
         }
     }
 }

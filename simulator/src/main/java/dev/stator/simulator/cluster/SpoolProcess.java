@@ -47,7 +47,7 @@ final class SpoolProcess {
         this.process = process;
         this.files = files;
         this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
-        this.uploads = new StepProcess(process, archive.store());
+        this.uploads = new StepProcess(process, archive);
         this.random = process.simulation().split();
         Host host = new Host();
         this.spool =

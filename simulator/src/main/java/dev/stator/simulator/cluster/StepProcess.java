@@ -10,6 +10,7 @@ final class StepProcess {
 
     private final ArchiveHost process;
     private final SimulatedObjectStore.Client client;
+    private final ObjectStore store;
     private LongSupplier step = () -> STEP_NANOS;
 
     /** Rises with every planned step; only the latest one runs. */
@@ -18,13 +19,18 @@ final class StepProcess {
     private long busyUntilNanos;
     private boolean isWoken;
 
-    StepProcess(ArchiveHost process, SimulatedObjectStore store) {
+    StepProcess(ArchiveHost process, SimulatedArchive archive) {
         this.process = process;
-        this.client = store.connect(process.id());
+        this.client = archive.store().connect(process.id());
+        this.store = client.at(archive.keeping().place());
     }
 
-    /** Returns the store as this thread reaches it. */
+    /** Returns the archive's place as this thread reaches it. */
     ObjectStore store() {
+        return store;
+    }
+
+    SimulatedObjectStore.Client client() {
         return client;
     }
 

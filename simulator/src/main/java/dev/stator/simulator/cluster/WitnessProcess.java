@@ -29,7 +29,7 @@ final class WitnessProcess {
 
     WitnessProcess(ArchiveHost process, SimulatedArchive archive) {
         this.simulation = process.simulation();
-        this.thread = new StepProcess(process, archive.store());
+        this.thread = new StepProcess(process, archive);
         String cluster = archive.cluster().toString();
         this.witness =
                 new ArchiveWitness(

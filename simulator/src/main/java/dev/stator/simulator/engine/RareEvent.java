@@ -164,6 +164,8 @@ public enum RareEvent {
     OBJECT_STORE_ANSWER_LOST("a call to the object store gets no answer"),
     OBJECT_LOST("the object store loses an object"),
     OBJECT_ALTERED("the object store alters an object"),
+    OBJECT_BACK("a lost or altered object is put back"),
+    OBJECT_ANSWER_WRONG("the object store gives a wrong answer about a sound object"),
     ARCHIVE_FINDING("the archivist finds a hole or a bad object"),
     WINDOW_WITH_GAP("a table's window has a gap"),
     TABLE_RESTORED("a table is restored to a point in time"),

@@ -1,10 +1,11 @@
 package dev.stator.simulator.fault;
 
 import dev.stator.replication.NodeId;
+import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.cluster.SimulatedObjectStore.Conditions;
-import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.cluster.SimulatedPlace;
 import dev.stator.simulator.engine.Simulation;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,7 @@ public final class ObjectStoreFaults {
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final SimulatedObjectStore store;
+    private final SimulatedPlace place;
     private final SplittableRandom random;
     private final boolean damages;
     private boolean isActive;
@@ -28,11 +30,11 @@ public final class ObjectStoreFaults {
     /**
      * @param damages whether objects may be lost or altered
      */
-    public ObjectStoreFaults(
-            SimulatedCluster cluster, SimulatedObjectStore store, boolean damages) {
+    public ObjectStoreFaults(SimulatedCluster cluster, SimulatedArchive archive, boolean damages) {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
-        this.store = store;
+        this.store = archive.store();
+        this.place = archive.place();
         this.random = simulation.split();
         this.damages = damages;
     }
@@ -90,20 +92,16 @@ public final class ObjectStoreFaults {
     }
 
     private void damage() {
-        List<String> names = store.names();
+        List<String> names = place.names();
         if (names.isEmpty()) {
             return;
         }
         String name = names.get(random.nextInt(names.size()));
         hasDamaged = true;
         if (random.nextBoolean()) {
-            simulation.note("the object store loses " + name);
-            simulation.happened(RareEvent.OBJECT_LOST);
-            store.contents().delete(name);
+            place.lose(name);
         } else {
-            simulation.note("the object store alters " + name);
-            simulation.happened(RareEvent.OBJECT_ALTERED);
-            store.alter(name);
+            place.alter(name);
         }
     }
 }
