@@ -15,6 +15,7 @@ import java.util.Set;
  * @param isFull whether pins keep the archive above the size that its bound allows
  * @param losses the moments that damage takes from windows, unless the operator has accepted that
  * @param lostPins the causes for the pins that damage keeps from being whole
+ * @param retentionMicros the time by which things expire. No jump of the wall clock advances it
  */
 public record ArchivedMoments(
         Set<Pin> wholePins,
@@ -22,9 +23,10 @@ public record ArchivedMoments(
         Set<TableId> givenUp,
         boolean isFull,
         List<Loss> losses,
-        Map<Pin, String> lostPins) {
+        Map<Pin, String> lostPins,
+        long retentionMicros) {
     public static final ArchivedMoments NONE =
-            new ArchivedMoments(Set.of(), Map.of(), Set.of(), false, List.of(), Map.of());
+            new ArchivedMoments(Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0);
 
     /** Moments of a table that cannot be restored, both ends included. */
     public record Loss(TableId table, long fromMicros, long toMicros, String cause) {}

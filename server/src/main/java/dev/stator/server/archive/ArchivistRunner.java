@@ -102,7 +102,7 @@ final class ArchivistRunner implements AutoCloseable {
                                 options);
             }
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-            boolean hasMore = archivist.step(present, nowMicros);
+            boolean hasMore = archivist.step(present, nowMicros, System.nanoTime());
             publish(archivist.status());
             return hasMore ? 0 : IDLE_MILLIS;
         } catch (RuntimeException e) {

@@ -29,7 +29,7 @@ class KeyCheckedObjectStoreTest {
     }
 
     private void publish(long epoch, BlockSeal seal) throws IOException {
-        Manifest.Head head = new Manifest.Head(1, 1, 1, 0, 0);
+        Manifest.Head head = new Manifest.Head(1, 1, 1, 0, 0, 0);
         new Manifests(new Epoch(store, seal, "c", epoch))
                 .publish(new Manifest(head, List.of(), List.of(), List.of(), List.of()));
     }

@@ -71,7 +71,7 @@ final class ArchivistProcess {
             return IDLE_NANOS;
         }
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis());
-        boolean hasMore = archivist.step(assignment, nowMicros);
+        boolean hasMore = archivist.step(assignment, nowMicros, process.clockNanos());
         status = Optional.of(archivist.status());
         return hasMore ? 0 : IDLE_NANOS;
     }

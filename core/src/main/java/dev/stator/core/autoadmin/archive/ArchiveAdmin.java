@@ -15,6 +15,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -57,6 +58,18 @@ public final class ArchiveAdmin {
     /** Returns what the archivist has last told of that epoch. */
     public Optional<ArchiveStatus> status() {
         return control.flatMap(ArchiveControl::confirmed);
+    }
+
+    /**
+     * Returns the time by which things expire, which no jump advances; zero while it is unknown.
+     * While nothing is archived, it is the wall clock.
+     */
+    public long retentionMillis() {
+        if (!isArchived(TableId.NONE)) {
+            return context.wallMillis();
+        }
+        return TimeUnit.MICROSECONDS.toMillis(
+                status().map(status -> status.moments().retentionMicros()).orElse(0L));
     }
 
     /** Returns the moments to which the table can be restored; empty while there is none. */

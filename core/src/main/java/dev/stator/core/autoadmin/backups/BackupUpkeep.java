@@ -5,8 +5,8 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment;
-import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
@@ -274,27 +274,20 @@ final class BackupUpkeep {
                 .findFirst();
     }
 
-    /** A clock that jumps ahead must not end backups, so most windows must have come as far. */
+    /**
+     * A clock that was behind has dated a backup before its moment, which does not shorten its
+     * life.
+     */
     private boolean hasExpired(Backup backup) {
         if (backup.hasFailed()) {
-            return context.wallMillis() >= backup.createdMillis() + FAILED_KEPT_MILLIS;
+            return archive.retentionMillis() >= backup.createdMillis() + FAILED_KEPT_MILLIS;
         }
-        long expiryMillis = backup.expiryMillis().orElse(Long.MAX_VALUE);
-        if (context.wallMillis() < expiryMillis) {
-            return false;
-        }
-        List<ArchiveStatus.Window> live =
-                archive.status().stream()
-                        .flatMap(status -> status.windows().stream())
-                        .filter(window -> archive.isArchived(window.table()))
-                        .toList();
-        long behind =
-                live.stream()
-                        .filter(window ->
-                                TimeUnit.MICROSECONDS.toMillis(window.latestMicros())
-                                        < expiryMillis)
-                        .count();
-        return archive.status().isPresent() && 2 * behind < Math.max(1, live.size());
+        long momentMillis =
+                TimeUnit.MICROSECONDS.toMillis(
+                        backup.moment().map(TableMoment::atMicros).orElse(0L));
+        return archive.status().isPresent()
+                && archive.retentionMillis() - Math.max(0, momentMillis - backup.createdMillis())
+                        >= backup.expiryMillis().orElse(Long.MAX_VALUE);
     }
 
     private static String nameOf(Backup backup) {

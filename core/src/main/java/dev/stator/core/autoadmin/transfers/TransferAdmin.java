@@ -44,7 +44,7 @@ public final class TransferAdmin {
         this.archive = archive;
         this.tables = tables;
         this.records = context.records().transfers();
-        this.history = new TransferHistory(context);
+        this.history = new TransferHistory(context, archive);
         this.exports = new Exports(context, archive, history);
         this.imports = new Imports(context, history);
         archive.pinBy(exports::pins);

@@ -1,5 +1,6 @@
 package dev.stator.core.autoadmin.transfers;
 
+import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.TransferRecords;
 import dev.stator.core.jobs.JobProgress;
@@ -29,10 +30,12 @@ final class TransferHistory {
     static final long BYTES_MAX = 4 << 20;
 
     private final AdminContext context;
+    private final ArchiveAdmin archive;
     private final TransferRecords records;
     private boolean isBusy;
 
-    TransferHistory(AdminContext context) {
+    TransferHistory(AdminContext context, ArchiveAdmin archive) {
+        this.archive = archive;
         this.context = context;
         this.records = context.records().transfers();
     }
@@ -109,7 +112,8 @@ final class TransferHistory {
             return all.stream()
                     .filter(Transfer::hasEnded)
                     .findFirst()
-                    .filter(oldest -> context.wallMillis() - oldest.startedMillis() > KEPT_MILLIS);
+                    .filter(oldest ->
+                            archive.retentionMillis() - oldest.startedMillis() > KEPT_MILLIS);
         }
         Map<String, List<Transfer>> byAccount =
                 all.stream()

@@ -46,6 +46,7 @@ class BackupAdminTest {
     private List<Window> windows = List.of();
     private Set<Pin> wholePins = Set.of();
     private boolean isFull;
+    private long retentionMicros;
     private TableId source = TableId.NONE;
 
     @BeforeEach
@@ -55,7 +56,13 @@ class BackupAdminTest {
             node.moments =
                     () ->
                             new ArchivedMoments(
-                                    wholePins, reaches, Set.of(), isFull, List.of(), Map.of());
+                                    wholePins,
+                                    reaches,
+                                    Set.of(),
+                                    isFull,
+                                    List.of(),
+                                    Map.of(),
+                                    retentionMicros);
             nodes.put(id, node);
             host.archive = Optional.of(node);
             host.worker = node;
@@ -308,11 +315,13 @@ class BackupAdminTest {
         assertThat(momentOf(backup)).isEqualTo(settledMicros - 1);
 
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(35);
-        windows = List.of(new Window(TableId.NONE, 0, settledMicros, List.of()));
+        retentionMicros = settledMicros;
         world.run(11_000);
-        assertThat(systemBackups()).as("while one clock alone has reached the expiry").hasSize(1);
+        assertThat(systemBackups())
+                .as("while the wall clock alone has reached the expiry")
+                .hasSize(1);
 
-        windows = List.of(new Window(TableId.NONE, 0, world.wallMillis() * MICROS, List.of()));
+        retentionMicros = world.wallMillis() * MICROS;
         world.run(11_000);
         assertThat(systemBackups()).isEmpty();
         assertThat(pins()).isEmpty();

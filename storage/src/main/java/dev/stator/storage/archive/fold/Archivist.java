@@ -14,6 +14,7 @@ import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ public final class Archivist {
     private @Nullable OpenEpoch open;
     private Epoch epoch;
     private long stepMicros;
+    private long stepNanos;
 
     /** Why the epoch is foreign; empty if it is not. */
     private String refusal = "";
@@ -62,10 +64,13 @@ public final class Archivist {
      * Does the next piece of work. A failure of the store shows in the status.
      *
      * @param nowMicros the wall clock
+     * @param nowNanos the monotonic clock
      * @return whether to call again at once; otherwise call with the next assignment, or within a
      *     second
      */
-    public boolean step(ArchiveAssignment assignment, long nowMicros) {
+    public boolean step(ArchiveAssignment assignment, long nowMicros, long nowNanos) {
+        long passedMicros = TimeUnit.NANOSECONDS.toMicros(Math.max(0, nowNanos - stepNanos));
+        stepNanos = nowNanos;
         stepMicros = nowMicros;
         Claim latest = assignment.claim();
         if (latest.epoch() != claim.epoch() || latest.token() != claim.token()) {
@@ -78,7 +83,7 @@ public final class Archivist {
         if (open == null) {
             return refusal.isEmpty() && opening.run(() -> open(nowMicros), nowMicros);
         }
-        boolean hasMore = open.step(assignment, nowMicros);
+        boolean hasMore = open.step(assignment, nowMicros, passedMicros);
         if (open.isOvertaken()) {
             open = null;
         }
@@ -130,7 +135,7 @@ public final class Archivist {
                             numbers.isEmpty() ? 0 : numbers.getLast(),
                             claim.token(),
                             options);
-            draft.tick(nowMicros);
+            draft.tick(nowMicros, 0);
             damage.forEach(detail -> draft.found(Kind.OBJECT_ALTERED, detail, false));
             open = new OpenEpoch(epoch, options, latest, draft);
         }

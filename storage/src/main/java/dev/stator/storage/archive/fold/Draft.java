@@ -42,6 +42,7 @@ final class Draft {
     private final List<Layer> layers;
     private final NavigableMap<TableId, DraftTable> tables = new TreeMap<>();
     private final Findings findings;
+    private final RetentionClock retention;
 
     /** The number of the manifest that this one follows. */
     private long number;
@@ -70,6 +71,7 @@ final class Draft {
         layers = new ArrayList<>(manifest.layers());
         manifest.tables().forEach(table -> tables.put(table.id(), new DraftTable(table)));
         findings = new Findings(manifest.findings());
+        retention = new RetentionClock(manifest.head().retentionMicros());
     }
 
     /** Returns the wall clock at the beginning of the step. */
@@ -77,8 +79,22 @@ final class Draft {
         return nowMicros;
     }
 
-    void tick(long micros) {
+    /** Returns the time by which things expire. No jump of the wall clock advances it. */
+    long retentionMicros() {
+        return Math.min(nowMicros, retention.micros());
+    }
+
+    /** Returns the time from which something that ends now is kept, also if the clock is behind. */
+    private long endMicros() {
+        return Math.max(nowMicros, retention.micros());
+    }
+
+    /**
+     * @param passedMicros since the last tick, by the monotonic clock
+     */
+    void tick(long micros, long passedMicros) {
         nowMicros = micros;
+        retention.tick(micros, passedMicros);
         if (fullMergeMicros == 0 || fullMergeMicros > micros) {
             fullMergeMicros = micros;
         }
@@ -109,12 +125,12 @@ final class Draft {
     /** Returns the next manifest, and goes on as the draft of the one after it. */
     Manifest finish(List<Folded> folded) {
         if (nowMicros - finishedMicros > SILENCE_MICROS) {
-            tables.values().forEach(table -> table.postponeEnd(nowMicros));
+            tables.values().forEach(table -> table.postponeEnd(endMicros()));
         }
         finishedMicros = nowMicros;
-        long agreedMicros = agreedMicros();
+
         for (DraftTable table : List.copyOf(tables.values())) {
-            if (!table.hasExpired(agreedMicros, options.slackMicros())) {
+            if (!table.hasExpired(retentionMicros(), options.slackMicros())) {
                 table.settleIfLast();
             } else if (table.isPinned()) {
                 table.keepPinsOnly();
@@ -122,7 +138,7 @@ final class Draft {
                 tables.remove(table.id());
             }
         }
-        tables.values().forEach(table -> table.age(agreedMicros, options.slackMicros()));
+        tables.values().forEach(table -> table.age(retentionMicros(), options.slackMicros()));
         findings.closeIf(this::isOver);
         isChanged = false;
         number++;
@@ -132,27 +148,12 @@ final class Draft {
                         number,
                         token,
                         nowMicros,
-                        fullMergeMicros),
+                        fullMergeMicros,
+                        retention.micros()),
                 folded,
                 layers,
                 histories(),
                 findings.all());
-    }
-
-    /**
-     * Returns a time that this clock and most groups have reached. Retention goes by it, since this
-     * node may be ahead and lead all groups of a table.
-     */
-    private long agreedMicros() {
-        long[] settled =
-                tables.values().stream()
-                        .filter(table -> !table.hasEnded())
-                        .flatMapToLong(DraftTable::settledTimes)
-                        .sorted()
-                        .toArray();
-        return settled.length == 0
-                ? nowMicros
-                : Math.min(nowMicros, settled[(settled.length - 1) / 2]);
     }
 
     // ---- Tables
@@ -209,7 +210,7 @@ final class Draft {
         }
         for (DraftTable table : tables.values()) {
             if (!named.contains(table.id()) && !table.hasEnded()) {
-                table.end(nowMicros);
+                table.end(endMicros());
                 isChanged = true;
             }
             isChanged |= table.pin(pins.getOrDefault(table.id(), List.of()));

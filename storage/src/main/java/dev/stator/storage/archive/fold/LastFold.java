@@ -58,7 +58,7 @@ public final class LastFold {
         this.published = published;
         this.belongs = belongs;
         draft = new Draft(published, head.number(), head.token(), options);
-        draft.tick(head.publishedMicros());
+        draft.tick(head.publishedMicros(), 0);
         draft.takeEveryTable();
         draft.raise(FeatureLevel.HIGHEST);
         logs = new LogObjects(epoch.cluster(), published.folded());

@@ -85,11 +85,12 @@ final class OpenEpoch {
     }
 
     /** Returns whether there may be more to do at once. */
-    boolean step(ArchiveAssignment assignment, long nowMicros) {
+    boolean step(ArchiveAssignment assignment, long nowMicros, long passedMicros) {
+        draft.tick(nowMicros, passedMicros);
         if (!assignment.claim().isConfirmed() || published.isAheadOf(assignment.vouched())) {
             return false;
         }
-        draft.tick(nowMicros);
+
         if (!assignment.equals(followed)) {
             followed = assignment;
             draft.follow(assignment);

@@ -44,7 +44,7 @@ final class Published {
                         manifest.layers().stream().mapToLong(Layer::sizeBytes).sum(),
                         manifest.folded());
         for (TableHistory table : manifest.tables()) {
-            table.window(head.publishedMicros() - table.retention().periodMicros())
+            table.window(retentionMicros() - table.retention().periodMicros())
                     .ifPresent(windows::add);
             table.wholePins().forEach(micros -> wholePins.add(new Pin(table.id(), micros)));
             if (table.retention().exceededBytes() > 0 && table.retention().endedMicros() == 0) {
@@ -57,12 +57,17 @@ final class Published {
         return TimeUnit.MICROSECONDS.toMillis(micros);
     }
 
+    private long retentionMicros() {
+        return Math.min(manifest.head().publishedMicros(), manifest.head().retentionMicros());
+    }
+
     Manifest manifest() {
         return manifest;
     }
 
     ArchivedMoments moments(boolean isFull) {
-        return new ArchivedMoments(wholePins, reaches, givenUp, isFull, List.of(), Map.of());
+        return new ArchivedMoments(
+                wholePins, reaches, givenUp, isFull, List.of(), Map.of(), retentionMicros());
     }
 
     ArchiveStatus.Manifest summary() {

@@ -49,7 +49,7 @@ final class Trash {
     }
 
     void add(Layer.Id layer, long graceMicros) {
-        addAll(epoch.prefixOf(layer), graceMicros == 0 ? 0 : draft.nowMicros() + graceMicros);
+        addAll(epoch.prefixOf(layer), graceMicros == 0 ? 0 : draft.retentionMicros() + graceMicros);
     }
 
     /** Deletes the objects with a prefix in the order of their names, from a time on. */
@@ -68,7 +68,7 @@ final class Trash {
         }
         while (deleted < DELETES_PER_STEP_MAX
                 && !prefixes.isEmpty()
-                && prefixes.element().dueMicros() <= draft.nowMicros()) {
+                && prefixes.element().dueMicros() <= draft.retentionMicros()) {
             List<ObjectStore.Listed> page =
                     epoch.store().list(prefixes.element().prefix(), "", DELETES_PER_STEP_MAX);
             for (ObjectStore.Listed object : page) {

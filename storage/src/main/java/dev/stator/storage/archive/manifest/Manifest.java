@@ -25,7 +25,7 @@ public record Manifest(
 
     /** Stands for the manifest of an epoch that has none. */
     public static final Manifest NONE =
-            new Manifest(new Head(1, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of());
+            new Manifest(new Head(1, 0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of());
 
     public Manifest {
         folded = List.copyOf(folded);
@@ -39,9 +39,15 @@ public record Manifest(
      * @param number counts the epoch's manifests from 1
      * @param token of the tenure that has published it
      * @param fullMergeMicros when the last merge of all layers began
+     * @param retentionMicros the time by which things expire; in version 1 that of the publication
      */
     public record Head(
-            int version, long number, long token, long publishedMicros, long fullMergeMicros) {}
+            int version,
+            long number,
+            long token,
+            long publishedMicros,
+            long fullMergeMicros,
+            long retentionMicros) {}
 
     public Optional<TableHistory> table(TableId id) {
         return tables.stream().filter(table -> table.id().equals(id)).findFirst();

@@ -52,6 +52,9 @@ final class ManifestCodec {
         out.writeVarint(head.number());
         out.writeFixed64(head.token());
         numbers(out, head.publishedMicros(), head.fullMergeMicros());
+        if (version >= 2) {
+            out.writeVarint(head.retentionMicros());
+        }
         list(out, manifest.folded(), folded -> write(out, folded));
         list(out, manifest.layers(), layer -> write(out, layer));
         list(out, manifest.tables(), table -> write(out, table));
@@ -69,18 +72,26 @@ final class ManifestCodec {
     private Manifest manifest(BinaryReader in) {
         Manifest manifest =
                 new Manifest(
-                        new Manifest.Head(
-                                version,
-                                in.readVarint(),
-                                in.readFixed64(),
-                                in.readVarint(),
-                                in.readVarint()),
+                        head(in),
                         list(in, () -> folded(in)),
                         list(in, () -> layer(in)),
                         list(in, () -> table(in)),
                         list(in, () -> finding(in)));
         in.expectEnd();
         return manifest;
+    }
+
+    private Manifest.Head head(BinaryReader in) {
+        long number = in.readVarint();
+        long token = in.readFixed64();
+        long publishedMicros = in.readVarint();
+        return new Manifest.Head(
+                version,
+                number,
+                token,
+                publishedMicros,
+                in.readVarint(),
+                version >= 2 ? in.readVarint() : publishedMicros);
     }
 
     private static void write(BinaryWriter out, Folded folded) {

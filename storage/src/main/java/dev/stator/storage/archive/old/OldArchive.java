@@ -236,7 +236,7 @@ public final class OldArchive implements AutoCloseable {
         progress = "folding the last log objects";
         // Each fold has a number of its own, so that no name of a layer is used twice.
         number = Math.max(number, published.head().number()) + 1;
-        Manifest.Head head = new Manifest.Head(Manifest.VERSION, number, 0, nowMicros, 0);
+        Manifest.Head head = new Manifest.Head(Manifest.VERSION, number, 0, nowMicros, 0, 0);
         LastFold begun = new LastFold(epoch, published, head, memoryBytes, this::belongs);
         for (IOException failure : bad.values()) {
             begun.lose(failure);

@@ -244,7 +244,8 @@ class ArchiveModelTest {
             for (int i = random.nextInt(8); i >= 0; i--) {
                 archive.step();
                 if (deposed != null && random.nextInt(4) == 0) {
-                    deposed.archivist().step(deposed.assignment(), archive.nowMicros);
+                    deposed.archivist()
+                            .step(deposed.assignment(), archive.nowMicros, archive.nowNanos());
                 }
             }
             ArchiveStatus status = archive.archivist.status();

@@ -454,8 +454,9 @@ class ArchivistTest {
     void aClockThatJumpsAheadEndsNoWindow() throws IOException {
         long first = uploadAndFold(1, "a");
         long second = uploadAndFold(1, "b");
-        archive.drainAfter(100 * DAY);
-        archive.nowMicros = second;
+        archive.jump(100 * DAY);
+        archive.drain();
+        archive.jump(second - archive.nowMicros);
         uploadAndFold(1, "c");
 
         assertThat(log.window().contains(first)).isTrue();
@@ -468,10 +469,10 @@ class ArchivistTest {
         ledByAnother.fill(0, 1, 10);
         long first = uploadAndFold(1, "a");
         long second = uploadAndFold(1, "b");
-        archive.nowMicros += 100 * DAY;
+        archive.jump(100 * DAY);
         archive.upload(0, log.mark());
         archive.drain();
-        archive.nowMicros = second;
+        archive.jump(second - archive.nowMicros);
         uploadAndFold(1, "c");
 
         assertThat(log.textsAt(first)).containsExactly("a");

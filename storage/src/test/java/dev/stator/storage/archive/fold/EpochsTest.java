@@ -97,7 +97,7 @@ class EpochsTest {
                         FeatureLevel.HIGHEST,
                         List.of());
         for (int i = 0; i < 20; i++) {
-            deposed.step(stale, archive.nowMicros);
+            deposed.step(stale, archive.nowMicros, archive.nowNanos());
         }
 
         assertThat(deposed.status().state()).isEqualTo(State.FOREIGN);

@@ -45,6 +45,7 @@ final class TestArchive {
     Archivist archivist;
     long epochNumber = 7;
     long nowMicros = 1_800_000_000L * SECOND;
+    private long jumpedMicros;
     boolean isConfirmed = true;
     long checkDemand;
     int level = FeatureLevel.HIGHEST;
@@ -119,14 +120,24 @@ final class TestArchive {
                 acceptedLosses);
     }
 
+    /** Moves the wall clock alone. */
+    void jump(long micros) {
+        nowMicros += micros;
+        jumpedMicros += micros;
+    }
+
+    long nowNanos() {
+        return (nowMicros - jumpedMicros) * 1000;
+    }
+
     boolean step() {
-        return archivist.step(assignment(), nowMicros);
+        return archivist.step(assignment(), nowMicros, nowNanos());
     }
 
     /** Steps until nothing is left to do at this time. */
     ArchiveStatus drain() {
         ArchiveAssignment assignment = assignment();
-        for (int steps = 0; archivist.step(assignment, nowMicros); steps++) {
+        for (int steps = 0; archivist.step(assignment, nowMicros, nowNanos()); steps++) {
             assertThat(steps).as("steps without an end").isLessThan(STEPS_MAX);
         }
         return archivist.status();
