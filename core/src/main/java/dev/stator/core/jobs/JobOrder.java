@@ -2,6 +2,7 @@ package dev.stator.core.jobs;
 
 import dev.stator.core.transfer.Transfer;
 import dev.stator.model.table.TableId;
+import java.util.List;
 
 /**
  * What a worker is to do for one job.
@@ -16,8 +17,15 @@ public record JobOrder(long id, Task task, JobProgress from) {
     /** Loads the items of the source into the target. */
     public record Load(TableMoment source, TableId target) implements Task {}
 
-    /** Writes the files of an export, from this epoch of the archive. */
-    public record Export(Transfer transfer, long epoch) implements Task {}
+    /** Writes the files of an export, from the epochs that have its moments. */
+    public record Export(Transfer transfer, List<TableMoment> sources) implements Task {
+        public TableMoment sourceAt(long micros) {
+            return sources.stream()
+                    .filter(source -> source.atMicros() == micros)
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
 
     /** Loads the objects of an import into its table. */
     public record Import(Transfer transfer) implements Task {}

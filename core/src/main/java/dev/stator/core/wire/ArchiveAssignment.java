@@ -18,6 +18,7 @@ import java.util.List;
  * @param checkDemand each change to a value other than zero asks for a check of all objects at once
  * @param level the feature level in force
  * @param acceptedLosses the tables whose {@link ArchivedMoments#losses} the operator gives up
+ * @param needs one for each epoch that the cluster has left, wherever that lies
  */
 public record ArchiveAssignment(
         Claim claim,
@@ -27,11 +28,13 @@ public record ArchiveAssignment(
         List<Contradiction> contradictions,
         long checkDemand,
         int level,
-        List<TableId> acceptedLosses) {
+        List<TableId> acceptedLosses,
+        List<Need> needs) {
     public ArchiveAssignment {
         vouched = List.copyOf(vouched);
         tables = List.copyOf(tables);
         pins = List.copyOf(pins);
+        needs = List.copyOf(needs);
         acceptedLosses = List.copyOf(acceptedLosses);
         contradictions = List.copyOf(contradictions);
     }
@@ -73,6 +76,14 @@ public record ArchiveAssignment(
     }
 
     public record Partition(GroupId group, KeyRange range) {}
+
+    /**
+     * What the cluster needs of an earlier epoch.
+     *
+     * @param untilMicros the windows of its tables have the epoch's moments up to this one
+     * @param pins the moments of its backups
+     */
+    public record Need(long epoch, long untilMicros, List<Pin> pins) {}
 
     /** Keeps a moment of a table from retention, also when the table is no longer named. */
     public record Pin(TableId table, long micros) {}

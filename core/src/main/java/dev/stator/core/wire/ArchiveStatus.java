@@ -80,9 +80,9 @@ public record ArchiveStatus(
         return windows.stream().filter(window -> window.table().equals(table)).findFirst();
     }
 
-    public ArchiveStatus withoutWindows() {
+    public ArchiveStatus withoutWindows(String error) {
         return new ArchiveStatus(
-                epoch, token, state, lastError, manifest, List.of(), findings, wantedBases, check);
+                epoch, token, state, error, manifest, List.of(), findings, wantedBases, check);
     }
 
     /** Where the archivist stands with its epoch. */

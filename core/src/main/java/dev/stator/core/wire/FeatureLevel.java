@@ -122,6 +122,9 @@ public final class FeatureLevel {
     /** Manifests have version 2. They and the parts of the system group are stored twice. */
     public static final int MANIFESTS_2 = 10;
 
+    /** The record of the archive's epoch names its place, and the epochs before it. */
+    public static final int EARLIER_EPOCHS = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

@@ -1,12 +1,15 @@
 package dev.stator.model.table;
 
 /**
- * One epoch in the archive of another cluster. This cluster reads it, and never changes it.
+ * One epoch in the archive of another cluster, or one that this cluster has left. This cluster
+ * reads it, and never changes it.
  *
  * @param place a directory, or {@code s3://BUCKET/PREFIX}
  * @param cluster the identifier of the cluster that has written it
  */
 public record OldEpoch(String place, String cluster, long epoch) {
+    /** Stands between a bucket and its endpoint in a place that the cluster has recorded itself. */
+    public static final String AT = " at ";
 
     FieldWriter write() {
         return new FieldWriter()

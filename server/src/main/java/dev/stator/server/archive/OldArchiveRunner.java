@@ -7,12 +7,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the archives of other clusters for one node, on a thread of its own. */
+/** Reads earlier epochs and the archives of other clusters for one node, on threads of its own. */
 public final class OldArchiveRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OldArchiveRunner.class);
 
     private final OldArchives archives;
     private final StepThread thread;
+    private final StepThread checks;
 
     public OldArchiveRunner(
             String node, ArchiveAccess access, long memoryBytes, Consumer<Throwable> onFailure) {
@@ -24,10 +25,12 @@ public final class OldArchiveRunner implements AutoCloseable {
                         () -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),
                         this::wake);
         thread = new StepThread(node + "-old-archives", archives::step, onFailure);
+        checks = new StepThread(node + "-epoch-checks", archives.checks()::step, onFailure);
     }
 
     private void wake() {
         thread.wake();
+        checks.wake();
     }
 
     public OldArchives archives() {
@@ -36,11 +39,13 @@ public final class OldArchiveRunner implements AutoCloseable {
 
     public void start() {
         thread.start();
+        checks.start();
     }
 
     @Override
     public void close() {
         thread.close();
+        checks.close();
         try {
             archives.close();
         } catch (IOException e) {

@@ -3,7 +3,6 @@ package dev.stator.storage.transfer;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
-import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.transfer.ExportFilter;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;
@@ -61,9 +60,7 @@ final class ExportRecords {
             throws IOException {
         return micros.isEmpty() || range.isEmpty()
                 ? () -> null
-                : archive.open(
-                        new TableMoment(task.epoch(), task.transfer().table().id(), micros.get()),
-                        range.get());
+                : archive.open(task.sourceAt(micros.get()), range.get());
     }
 
     /** Returns what the next key comes to, or null behind the last one. */

@@ -9,6 +9,7 @@ import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.ExportFilter;
 import dev.stator.core.transfer.Transfer;
@@ -251,7 +252,15 @@ class TransferRunsTest {
                     return () -> entries.hasNext() ? entries.next() : null;
                 };
         return new ExportRun(
-                new ExportRecords(source, new JobOrder.Export(export, 1), from),
+                new ExportRecords(
+                        source,
+                        new JobOrder.Export(
+                                export,
+                                export.moments().stream()
+                                        .map(micros ->
+                                                new TableMoment(1, export.table().id(), micros))
+                                        .toList()),
+                        from),
                 new ExportFiles(export, bucket, () -> 3_000),
                 from);
     }

@@ -2,13 +2,16 @@ package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.table.TableId;
@@ -19,12 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The archive as the other features of a tenure see it. On a node without an archive it sends and
  * stores nothing. An action that waits here is not run if the tenure ends first.
  */
 public final class ArchiveAdmin {
+    private static final long ACCEPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final AdminContext context;
     private final Optional<ArchiveControl> control;
 
@@ -72,9 +78,119 @@ public final class ArchiveAdmin {
                 status().map(status -> status.moments().retentionMicros()).orElse(0L));
     }
 
-    /** Returns the moments to which the table can be restored; empty while there is none. */
+    /** Returns the moments of the table in the present epoch; empty while there is none. */
     public Optional<ArchiveStatus.Window> window(TableId table) {
         return status().flatMap(status -> status.windowOf(table));
+    }
+
+    /** Returns the moments to which the table can be restored, from whichever epoch. */
+    public Optional<ArchiveStatus.Window> restorable(TableId table) {
+        return status().flatMap(
+                        status -> control.orElseThrow().restorable(table, status.windowOf(table)));
+    }
+
+    /** Returns whether an earlier epoch that is not read yet may add this moment, or later ones. */
+    public boolean isReading(long micros) {
+        return control.filter(present -> present.others().isReading(micros)).isPresent();
+    }
+
+    /**
+     * Returns where to read a moment: in the present epoch, unless only an earlier one has it. It
+     * is empty while that is not known.
+     */
+    public Optional<TableMoment> locate(TableId table, long micros) {
+        Optional<TableMoment> present = epoch().map(epoch -> new TableMoment(epoch, table, micros));
+        if (present.isEmpty()
+                || window(table).filter(window -> window.contains(micros)).isPresent()) {
+            return present;
+        }
+        return control.orElseThrow()
+                .others()
+                .history()
+                .find(table, micros)
+                .or(() -> present.filter(_ -> !isReading(micros)));
+    }
+
+    /** Returns where to read the moment of a backup; empty while that is not known. */
+    public Optional<TableMoment> locate(TableMoment moment) {
+        if (isPresent(moment) || context.host().oldArchives().isEmpty()) {
+            return Optional.of(moment);
+        }
+        return control.flatMap(present -> present.others().history().checkOf(moment).contents())
+                .map(contents ->
+                        contents instanceof EpochCheck.Found found
+                                ? TableMoment.of(found.where(), moment.table(), moment.atMicros())
+                                : moment);
+    }
+
+    private boolean isPresent(TableMoment moment) {
+        return moment.old().isEmpty() && moment.epoch() == context.records().epoch().epoch();
+    }
+
+    /** Judges the moment of a backup that has been available, wherever it lies. */
+    public Verdict verdict(TableMoment moment) {
+        if (control.isPresent() && !isPresent(moment)) {
+            return control.get().others().history().verdict(moment);
+        }
+        ArchiveAssignment.Pin pin = EpochHistory.pinOf(moment);
+        return status().map(ArchiveStatus::moments)
+                .<Verdict>map(moments ->
+                        moments.wholePins().contains(pin)
+                                ? new Verdict.Whole()
+                                : new Verdict.Lost(
+                                        moments.lostPins()
+                                                .getOrDefault(
+                                                        pin,
+                                                        "the archive lacks some of its items")))
+                .orElseGet(Verdict.Unchecked::new);
+    }
+
+    /** Returns the moments that windows have lost in any epoch, unless that was accepted. */
+    public List<Loss> lostWindows() {
+        return control.stream()
+                .flatMap(present ->
+                        Stream.concat(present.others().losses(), present.losses().stream()))
+                .toList();
+    }
+
+    /** Returns why a moment that no window has is lost, as the end of a sentence. */
+    public String causeOfLoss(TableId table, long micros) {
+        return lostWindows().stream()
+                .filter(loss ->
+                        loss.table().equals(table)
+                                && loss.fromMicros() <= micros
+                                && micros <= loss.toMicros())
+                .map(loss -> ": " + loss.cause())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns whether this tenure has read every epoch that a backup or a window needs. */
+    public boolean knowsAllLosses() {
+        return !isAvailable()
+                || (control.orElseThrow().others().isComplete()
+                        && (status().isPresent() || !context.records().epoch().exists()));
+    }
+
+    /**
+     * Gives up the {@link #lostWindows} of a table.
+     *
+     * @param then runs when that is stored, or the object store has not taken it in time
+     */
+    public void acceptLoss(TableId table, Runnable then) {
+        control.ifPresentOrElse(
+                present -> {
+                    present.accept(table);
+                    present.others()
+                            .accept(
+                                    table,
+                                    () ->
+                                            settleUntil(
+                                                    () -> !present.hasLost(table),
+                                                    ACCEPT_NANOS,
+                                                    then));
+                },
+                () -> context.next(then));
     }
 
     /**

@@ -2,6 +2,8 @@ package dev.stator.core.autoadmin.archive;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.ArchiveAssignment;
@@ -11,6 +13,7 @@ import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.table.TableDescriptor;
@@ -19,7 +22,9 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +44,11 @@ final class ArchiveControl {
     private final Demands demands;
     private final BaseOrders bases;
     private final ArchiveEvents events;
+    private final OtherEpochs others;
+
+    /** The tables whose losses in the present epoch the archivist is to give up. */
+    private final Set<TableId> accepted = new TreeSet<>();
+
     private @Nullable ArchiveAssignment assigned;
     private long checkDemand;
     private boolean hasNews;
@@ -52,6 +62,31 @@ final class ArchiveControl {
         demands = new Demands(context, poll, term);
         bases = new BaseOrders(context, poll, term);
         events = new ArchiveEvents(context);
+        others = new OtherEpochs(context, port.places(), epoch, poll, tables);
+    }
+
+    OtherEpochs others() {
+        return others;
+    }
+
+    /** Returns the lost moments of the present epoch. */
+    List<Loss> losses() {
+        return confirmed().map(status -> status.moments().losses()).orElse(List.of());
+    }
+
+    boolean hasLost(TableId table) {
+        return losses().stream().anyMatch(loss -> loss.table().equals(table));
+    }
+
+    void accept(TableId table) {
+        if (hasLost(table)) {
+            accepted.add(table);
+        }
+    }
+
+    /** Adds the moments of earlier epochs to a table's window in the present one. */
+    Optional<Window> restorable(TableId table, Optional<Window> present) {
+        return others.history().window(table, present, others.promisedMicros(table));
     }
 
     ArchivedTables tables() {
@@ -79,6 +114,8 @@ final class ArchiveControl {
         status().ifPresent(this::judge);
         Optional<ArchiveStatus> confirmed = confirmed();
         demands.advance(confirmed);
+        others.tick(confirmed, checkDemand);
+        accepted.removeIf(table -> !hasLost(table));
         confirmed.ifPresent(status -> hasNews |= bases.advance(status));
         epoch.claim().ifPresent(this::assign);
         ask();
@@ -101,13 +138,17 @@ final class ArchiveControl {
 
     private void judge(ArchiveStatus status) {
         if (status.state() == ArchiveStatus.State.FOREIGN) {
-            leave(status.lastError());
+            leave(status.lastError(), false);
+            return;
+        }
+        if (isOldCopy(status)) {
+            leave("the object store has only an old copy of it", true);
             return;
         }
         if (status.manifest().number() > 0) {
             epoch.noteManifest();
         } else if (status.state() == ArchiveStatus.State.OPEN && epoch.record().hasManifest()) {
-            leave("the object store has none of its manifests any more");
+            leave("the object store has none of its manifests any more", true);
             return;
         }
         events.see(status);
@@ -130,8 +171,16 @@ final class ArchiveControl {
                                         .isPresent());
     }
 
-    private void leave(String cause) {
-        epoch.leave(cause);
+    /** Going on from it would make two epochs of one name. */
+    private boolean isOldCopy(ArchiveStatus status) {
+        EarlierEpoch.Seen seen = epoch.record().seen();
+        return status.manifest().number() > 0
+                && status.manifest().number() < seen.manifest()
+                && !seen.place().equals(port.places().getFirst());
+    }
+
+    private void leave(String cause, boolean isMissing) {
+        epoch.leave(cause, isMissing);
         bases.clear();
     }
 
@@ -146,7 +195,8 @@ final class ArchiveControl {
                         poll.contradictions(),
                         checkDemand,
                         context.records().level(),
-                        List.of());
+                        List.copyOf(accepted),
+                        others.needs());
         if (!assignment.equals(assigned)) {
             assigned = assignment;
             port.assign(assignment);
@@ -198,7 +248,8 @@ final class ArchiveControl {
         if (isBehind) {
             leave(
                     "it holds log objects of node '%s' that the node's directory has not written, so that directory is a copy"
-                            .formatted(context.name(node)));
+                            .formatted(context.name(node)),
+                    false);
         } else {
             assign(claim);
         }
@@ -254,6 +305,7 @@ final class ArchiveControl {
     }
 
     void end() {
+        others.end();
         if (assigned != null) {
             port.dismiss();
         }
@@ -274,8 +326,11 @@ final class ArchiveControl {
                                 new ArchiveListing.Epoch(
                                         record.epoch(), record.sinceMillis(), record.cause()))
                         .filter(_ -> record.exists()),
-                status.map(ArchiveStatus::withoutWindows),
-                record.exists() && checkDemand != 0 && checkServed != checkDemand,
+                status.map(this::listed),
+                checkDemand != 0
+                        && ((record.exists() && checkServed != checkDemand)
+                                || others.awaited()
+                                        .anyMatch(check -> check.demandServed() != checkDemand)),
                 tables.all().stream().map(table -> list(table, windows.get(table.id()))).toList(),
                 poll.storageNodes().stream()
                         .map(node ->
@@ -283,6 +338,17 @@ final class ArchiveControl {
                                         node.name(),
                                         reportOf(node.node()).map(ArchiveReport::spool)))
                         .toList());
+    }
+
+    /** Returns the status without windows, and with the error of another epoch's store. */
+    private ArchiveStatus listed(ArchiveStatus status) {
+        return status.withoutWindows(
+                Stream.concat(
+                                Stream.of(status.lastError()),
+                                others.awaited().map(EpochCheck::error))
+                        .filter(error -> !error.isEmpty())
+                        .findFirst()
+                        .orElse(""));
     }
 
     private ArchiveListing.Table list(ArchiveAssignment.Table table, @Nullable Window window) {
@@ -294,7 +360,9 @@ final class ArchiveControl {
                 described.map(TableDescriptor::accountId).orElse(""),
                 described.map(TableDescriptor::name).orElse(""),
                 table.retentionMillis(),
-                Optional.ofNullable(window).map(known -> since(known, createdMillis)));
+                Optional.ofNullable(window)
+                        .flatMap(present -> restorable(table.id(), Optional.of(present)))
+                        .map(known -> since(known, createdMillis)));
     }
 
     /** The archive takes a table for empty before its creation, so a window can begin earlier. */

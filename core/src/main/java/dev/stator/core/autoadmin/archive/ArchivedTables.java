@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ArchivedTables {
     /** With the setting {@code archive}, every table can be restored for so many days. */
-    private static final int DAYS_MIN = 1;
+    static final int DAYS_MIN = 1;
 
     /** It has the longest window, because it also describes the tables that were deleted. */
     private static final Table SYSTEM =

@@ -3,8 +3,14 @@ package dev.stator.core.autoadmin.archive;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.records.Commit;
+import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
+import dev.stator.core.wire.FeatureLevel;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -22,6 +28,9 @@ import java.util.function.UnaryOperator;
  * </pre>
  */
 final class EpochClaim {
+    /** The record remembers so many earlier epochs. */
+    static final int EARLIER_MAX = 64;
+
     private enum Phase {
         UNREAD,
         BUSY,
@@ -34,6 +43,9 @@ final class EpochClaim {
     private final ArchivePort port;
     private Phase phase = Phase.UNREAD;
     private boolean isNoting;
+
+    /** The epochs that were left before the feature level allowed to record them. */
+    private final List<EarlierEpoch> unrecorded = new ArrayList<>();
 
     EpochClaim(AdminContext context, ArchivePort port) {
         this.context = context;
@@ -67,11 +79,75 @@ final class EpochClaim {
                 : before.begunBy(newToken(), context.wallMillis(), "");
     }
 
-    /** Leaves the epoch as it is, and begins another. */
-    void leave(String cause) {
+    /**
+     * Leaves the epoch as it is, and begins another.
+     *
+     * @param isMissing whether the archive's place does not have it
+     */
+    void leave(String cause, boolean isMissing) {
         if (claim().isPresent()) {
-            commit(before -> before.begunBy(newToken(), context.wallMillis(), cause));
+            commit(before -> {
+                if (unrecorded.stream().noneMatch(known -> known.epoch() == before.epoch())) {
+                    unrecorded.add(
+                            new EarlierEpoch(
+                                    before.epoch(),
+                                    before.sinceMillis(),
+                                    context.wallMillis(),
+                                    isMissing,
+                                    before.seen(),
+                                    EarlierEpoch.Damage.NONE));
+                }
+                return before.begunBy(newToken(), context.wallMillis(), cause);
+            });
         }
+    }
+
+    boolean recordsHistory() {
+        return context.records().level() >= FeatureLevel.EARLIER_EPOCHS;
+    }
+
+    /** Changes what the record says of the history. It needs {@link #recordsHistory}. */
+    void note(UnaryOperator<EpochRecord> change, Runnable then) {
+        context.tasks().submit(() -> write(before -> change.apply(before).next(), then));
+    }
+
+    /** Adds the epochs that were left, and the place of a new one. */
+    private EpochRecord completed(EpochRecord next) {
+        List<EarlierEpoch> earlier = new ArrayList<>(next.earlier());
+        unrecorded.stream()
+                .filter(left ->
+                        next.earlier().stream().noneMatch(known -> known.epoch() == left.epoch()))
+                .forEach(earlier::add);
+        while (earlier.size() > EARLIER_MAX) {
+            EarlierEpoch least =
+                    Collections.min(
+                            earlier,
+                            Comparator.comparing(this::hasBackups)
+                                    .thenComparing(each -> !each.hasExpired(context.wallMillis()))
+                                    .thenComparingLong(
+                                            each -> each.leftMillis() - each.sinceMillis()));
+            earlier.remove(least);
+            context.journal()
+                    .note(
+                            "the archive has more than %d earlier epochs, and epoch %016x leaves the windows"
+                                    .formatted(EARLIER_MAX, least.epoch()));
+        }
+        return next.with(
+                next.tokens().size() == 1 && next.seen().place().isEmpty()
+                        ? new EarlierEpoch.Seen(port.places().getFirst(), 0, 0)
+                        : next.seen(),
+                earlier);
+    }
+
+    private boolean hasBackups(EarlierEpoch earlier) {
+        return context.records().backups().all().stream()
+                .flatMap(backup -> backup.moment().stream())
+                .anyMatch(moment -> moment.epoch() == earlier.epoch());
+    }
+
+    /** Returns whether the record is read, and no token is being committed. */
+    boolean isSettled() {
+        return phase != Phase.UNREAD && phase != Phase.BUSY;
     }
 
     private long newToken() {
@@ -96,7 +172,8 @@ final class EpochClaim {
 
     private void write(UnaryOperator<EpochRecord> change, Runnable written) {
         EpochRecord before = record();
-        EpochRecord after = change.apply(before);
+        boolean isComplete = recordsHistory();
+        EpochRecord after = isComplete ? completed(change.apply(before)) : change.apply(before);
         context.records()
                 .replace(
                         before,
@@ -105,6 +182,9 @@ final class EpochClaim {
                             if (commit != Commit.DONE) {
                                 context.records().loadEpoch(() -> write(change, written));
                                 return;
+                            }
+                            if (isComplete) {
+                                unrecorded.clear();
                             }
                             written.run();
                             if (before.exists() && after.epoch() != before.epoch()) {
@@ -117,8 +197,12 @@ final class EpochClaim {
     private void noteLeft(EpochRecord before, EpochRecord after) {
         context.journal()
                 .note(
-                        "the archive begins epoch %016x, and no earlier moment can be restored; epoch %016x is left as it is: %s"
-                                .formatted(after.epoch(), before.epoch(), after.cause()));
+                        "the archive begins epoch %016x in %s; epoch %016x is left as it is: %s"
+                                .formatted(
+                                        after.epoch(),
+                                        port.location(),
+                                        before.epoch(),
+                                        after.cause()));
     }
 
     void confirm() {

@@ -4,6 +4,7 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,14 @@ public interface ArchivePort {
 
     /** Returns where the archive lies, for operators. */
     String location();
+
+    /**
+     * Returns the archive's place by a name that holds under any later configuration, and then
+     * other places in which this node may have earlier epochs.
+     */
+    default List<String> places() {
+        return List.of(location());
+    }
 
     /** Gives the node's spool its orders. */
     void obey(ArchiveOrders orders);

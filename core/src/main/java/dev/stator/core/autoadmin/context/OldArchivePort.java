@@ -6,11 +6,23 @@ import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.Query;
 import dev.stator.core.wire.ClusterRestore.Summary;
 import java.util.List;
+import java.util.Map;
 
-/** The port from auto-admin to the thread that reads the archives of other clusters. */
+/**
+ * The port from auto-admin to the threads that read earlier epochs and the archives of other
+ * clusters.
+ */
 public interface OldArchivePort {
     /** Returns how far the query has come, and begins it if it is new. It does not block. */
     Survey survey(Query query);
+
+    /**
+     * Has these epochs checked from now on, and no others, and returns what is known of them. It
+     * does not block.
+     *
+     * @param demand each change asks for a check of all objects at once
+     */
+    Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand);
 
     /** The state of a query. */
     sealed interface Survey {}

@@ -41,29 +41,27 @@ public final class Restores extends Fills {
 
     @Override
     protected JobOrder.Task task(TableRecord target) {
-        Restore restore = restoreOf(target);
+        return new JobOrder.Load(sourceOf(restoreOf(target)).orElseThrow(), target.id());
+    }
+
+    private Optional<TableMoment> sourceOf(Restore restore) {
         if (restore.origin() instanceof Restore.FromBackup backup) {
-            return new JobOrder.Load(
+            return archive.locate(
                     new TableMoment(
-                            backup.old(), backup.epoch(), restore.source(), restore.atMicros()),
-                    target.id());
+                            backup.old(), backup.epoch(), restore.source(), restore.atMicros()));
         }
-        return new JobOrder.Load(
-                restore.old()
-                        .map(old -> TableMoment.of(old, restore.source(), restore.atMicros()))
-                        .orElseGet(() ->
-                                new TableMoment(
-                                        archive.epoch().orElseThrow(),
-                                        restore.source(),
-                                        restore.atMicros())),
-                target.id());
+        return restore.old()
+                .map(old -> TableMoment.of(old, restore.source(), restore.atMicros()))
+                .or(() -> archive.locate(restore.source(), restore.atMicros()));
     }
 
     @Override
     protected Optional<String> obstacle(Job job, TableRecord target) {
         Restore restore = restoreOf(target);
         if (!mayWait(restore) && archive.isAvailable()) {
-            return Optional.empty();
+            return sourceOf(restore).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("the backup's place has not answered yet");
         }
         return settling.obstacle(job, restore.source(), restore.atMicros());
     }

@@ -42,7 +42,7 @@ public final class Settling {
         if (!archive.isAvailable()) {
             return Optional.of("this node's configuration lacks the key 'archive'");
         }
-        if (archive.epoch().isEmpty()) {
+        if (archive.locate(source, atMicros).isEmpty()) {
             return Optional.of("the archive is not open yet");
         }
         long waitedMillis =
@@ -64,7 +64,7 @@ public final class Settling {
     }
 
     public boolean hasReached(TableId source, long atMicros) {
-        return archive.window(source)
+        return archive.restorable(source)
                 .filter(window -> window.latestMicros() >= atMicros)
                 .isPresent();
     }

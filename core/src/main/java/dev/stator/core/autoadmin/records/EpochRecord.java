@@ -1,11 +1,16 @@
 package dev.stator.core.autoadmin.records;
 
+import dev.stator.core.autoadmin.records.EarlierEpoch.Seen;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Bytes;
 import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
+import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The epoch of the archive, as the system group holds it.
@@ -14,6 +19,7 @@ import java.util.List;
  * @param cause why the epoch before this one was left; empty for a cluster's first
  * @param hasManifest whether the epoch is known to have one, so that its absence is a loss
  * @param tokens those of the last tenures in this epoch, the latest last
+ * @param earlier the oldest first. It and {@code seen} are recorded from feature level 10 on
  */
 public record EpochRecord(
         long version,
@@ -21,11 +27,14 @@ public record EpochRecord(
         long sinceMillis,
         String cause,
         boolean hasManifest,
-        List<Long> tokens) {
+        List<Long> tokens,
+        Seen seen,
+        List<EarlierEpoch> earlier) {
     /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
     static final int TOKENS_MAX = 512;
 
-    public static final EpochRecord NONE = new EpochRecord(0, 0, 0, "", false, List.of());
+    public static final EpochRecord NONE =
+            new EpochRecord(0, 0, 0, "", false, List.of(), Seen.NEVER, List.of());
 
     private static final AttributeValue.S KIND = new AttributeValue.S("archive");
     private static final AttributeValue.S NAME = new AttributeValue.S("epoch");
@@ -34,10 +43,13 @@ public record EpochRecord(
     private static final String CAUSE = "Cause";
     private static final String HAS_MANIFEST = "HasManifest";
     private static final String TOKENS = "Tokens";
+    private static final String HISTORY = "History";
+
+    public static final PlacementKey KEY = PlacementKey.of(KIND, NAME);
 
     static final RecordFormat<EpochRecord> FORMAT =
             new RecordFormat<>(
-                    PlacementKey.of(KIND, NAME),
+                    KEY,
                     NONE,
                     EpochRecord::decode,
                     EpochRecord::encode,
@@ -45,6 +57,7 @@ public record EpochRecord(
 
     public EpochRecord {
         tokens = List.copyOf(tokens);
+        earlier = List.copyOf(earlier);
     }
 
     public boolean exists() {
@@ -57,17 +70,31 @@ public record EpochRecord(
                 new ArrayList<>(
                         tokens.subList(Math.max(0, tokens.size() + 1 - TOKENS_MAX), tokens.size()));
         known.add(token);
-        return new EpochRecord(version + 1, epoch, sinceMillis, cause, hasManifest, known);
+        return new EpochRecord(
+                version + 1, epoch, sinceMillis, cause, hasManifest, known, seen, earlier);
     }
 
     /** Returns the next version, with a new epoch that is named after its first token. */
     public EpochRecord begunBy(long token, long nowMillis, String why) {
-        return new EpochRecord(version + 1, token, nowMillis, why, false, List.of(token));
+        return new EpochRecord(
+                version + 1, token, nowMillis, why, false, List.of(token), Seen.NEVER, earlier);
     }
 
     /** Returns the next version, which knows of a manifest. */
     public EpochRecord withManifest() {
-        return new EpochRecord(version + 1, epoch, sinceMillis, cause, true, tokens);
+        return new EpochRecord(version + 1, epoch, sinceMillis, cause, true, tokens, seen, earlier);
+    }
+
+    /** Returns the same version with another history. */
+    public EpochRecord with(Seen next, List<EarlierEpoch> before) {
+        return new EpochRecord(
+                version, epoch, sinceMillis, cause, hasManifest, tokens, next, before);
+    }
+
+    /** Returns the next version. */
+    public EpochRecord next() {
+        return new EpochRecord(
+                version + 1, epoch, sinceMillis, cause, hasManifest, tokens, seen, earlier);
     }
 
     private Item encode(String writeId) {
@@ -82,12 +109,27 @@ public record EpochRecord(
                 TOKENS,
                 new AttributeValue.L(
                         tokens.stream().<AttributeValue>map(SystemItems::number).toList()));
+        if (!seen.equals(Seen.NEVER) || !earlier.isEmpty()) {
+            BinaryWriter out = new BinaryWriter();
+            seen.write(out);
+            out.writeVarint(earlier.size());
+            earlier.forEach(each -> each.write(out));
+            item.put(HISTORY, new AttributeValue.B(out.toBytes()));
+        }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
         item.put(SystemItems.WRITE_ID, new AttributeValue.S(writeId));
         return item.toItem();
     }
 
-    private static EpochRecord decode(Item item) {
+    public static EpochRecord decode(Item item) {
+        Seen seen = Seen.NEVER;
+        List<EarlierEpoch> earlier = List.of();
+        if (item.get(HISTORY) instanceof AttributeValue.B(Bytes bytes)) {
+            BinaryReader in = new BinaryReader(bytes);
+            seen = Seen.read(in);
+            earlier = Stream.generate(() -> EarlierEpoch.read(in)).limit(in.readCount(1)).toList();
+            in.expectEnd();
+        }
         return new EpochRecord(
                 SystemItems.number(item, SystemItems.RECORD_VERSION),
                 SystemItems.number(item, EPOCH),
@@ -96,6 +138,8 @@ public record EpochRecord(
                 item.get(HAS_MANIFEST) instanceof AttributeValue.Bool(boolean has) && has,
                 SystemItems.list(item, TOKENS).stream()
                         .map(token -> SystemItems.number(TOKENS, token))
-                        .toList());
+                        .toList(),
+                seen,
+                earlier);
     }
 }

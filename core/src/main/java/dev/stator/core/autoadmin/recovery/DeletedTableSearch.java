@@ -39,7 +39,7 @@ final class DeletedTableSearch {
     }
 
     void start(ArchiveAdmin archive) {
-        Window system = archive.window(TableId.NONE).orElse(null);
+        Window system = archive.restorable(TableId.NONE).orElse(null);
         if (system == null
                 || request.atMillis() < TimeUnit.MICROSECONDS.toMillis(system.earliestMicros())) {
             found(new Found(Optional.empty(), ""));
@@ -47,12 +47,15 @@ final class DeletedTableSearch {
         }
         // An earlier record will do, because the table's own window shows whether it lasted.
         long atMillis = Math.min(request.atMillis(), RestorableTimes.latestOf(system));
-        TableMoment moment =
-                new TableMoment(
-                        archive.epoch().orElseThrow(),
-                        TableId.NONE,
-                        RestorableTimes.microsOf(atMillis));
+        archive.locate(TableId.NONE, RestorableTimes.microsOf(atMillis))
+                .ifPresentOrElse(
+                        this::ask,
+                        () -> then.accept(new AdminResponse.Failed(RecoveryErrors.notOpen())));
+    }
+
+    private void ask(TableMoment moment) {
         await(
+                moment,
                 context.host()
                         .jobWorker()
                         .find(
@@ -62,14 +65,21 @@ final class DeletedTableSearch {
                                                 request.accountId(), request.tableName()))));
     }
 
-    private void await(Supplier<Optional<Found>> answer) {
+    private void await(TableMoment moment, Supplier<Optional<Found>> answer) {
         Optional<Found> found = answer.get();
-        if (found.isPresent()) {
+        boolean isLate = context.nowNanos() - beganNanos >= WAIT_NANOS;
+        if (found.isPresent()
+                && !found.get().error().isEmpty()
+                && moment.old().isPresent()
+                && !isLate) {
+            // Reads of an earlier epoch fail until it is open.
+            context.after(POLL_NANOS, () -> ask(moment));
+        } else if (found.isPresent()) {
             found(found.get());
-        } else if (context.nowNanos() - beganNanos >= WAIT_NANOS) {
+        } else if (isLate) {
             found(new Found(Optional.empty(), "the object store has not answered in time"));
         } else {
-            context.after(POLL_NANOS, () -> await(answer));
+            context.after(POLL_NANOS, () -> await(moment, answer));
         }
     }
 

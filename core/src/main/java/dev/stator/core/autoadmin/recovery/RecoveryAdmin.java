@@ -93,12 +93,21 @@ public final class RecoveryAdmin {
      */
     private void whenOpen(Supplier<AdminResponse> answer, Consumer<AdminResponse> then) {
         archive.settleUntil(
-                () -> !isOpening(), OPENING_NANOS, () -> context.answerAsLeader(answer, then));
+                () -> !isOpening() && !archive.isReading(0),
+                OPENING_NANOS,
+                () -> context.answerAsLeader(answer, then));
     }
 
     private boolean isOpening() {
         return archive.status().isEmpty()
                 && (archive.isArchived(TableId.NONE) || context.records().epoch().exists());
+    }
+
+    /** Returns whether it is too early to tell if the archive has a moment. */
+    private boolean isOpening(TableId table, long atMillis) {
+        return isOpening()
+                || (archive.status().isPresent()
+                        && archive.locate(table, RestorableTimes.microsOf(atMillis)).isEmpty());
     }
 
     /** Returns the table, or why the cluster cannot restore it. */
@@ -147,7 +156,7 @@ public final class RecoveryAdmin {
     }
 
     private RestorableTimes times(TableDescriptor table, long floorMillis) {
-        return RestorableTimes.of(archive.window(table.id()), floorMillis);
+        return RestorableTimes.of(archive.restorable(table.id()), floorMillis);
     }
 
     // ---- Restores
@@ -191,7 +200,7 @@ public final class RecoveryAdmin {
                                 && found.table().identity().createdAtMillis() > request.atMillis());
         Consumer<AdminResponse> restore =
                 withTable(reply, source -> restore(request, source, reply));
-        if (wasAnother && isOpening()) {
+        if (wasAnother && isOpening(TableId.NONE, request.atMillis())) {
             reply.accept(new AdminResponse.Failed(RecoveryErrors.notOpen()));
         } else if (wasAnother) {
             new DeletedTableSearch(context, request, restore).start(archive);
@@ -242,13 +251,18 @@ public final class RecoveryAdmin {
      */
     private Optional<ApiError> refusal(
             TableDescriptor source, RestorableTimes times, long atMillis, long untilMillis) {
-        if (isOpening()) {
+        if (isOpening(source.id(), atMillis)) {
             return Optional.of(RecoveryErrors.notOpen());
         }
+        long atMicros = RestorableTimes.microsOf(atMillis);
         boolean lacksBase =
-                times.window().isEmpty()
+                archive.window(source.id()).isEmpty()
+                        && times.window().filter(window -> window.contains(atMicros)).isEmpty()
                         && !(archive.archivesAll() && isYoung(source.identity().createdAtMillis()));
         return times.refusal(atMillis, untilMillis)
+                .<ApiError>map(error ->
+                        new ApiError.InvalidRestoreTime(
+                                error.message() + archive.causeOfLoss(source.id(), atMicros)))
                 .or(() ->
                         lacksBase
                                 ? Optional.of(RecoveryErrors.noBaseYet(source.name()))

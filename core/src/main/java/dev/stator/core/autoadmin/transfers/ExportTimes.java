@@ -50,9 +50,10 @@ final class ExportTimes {
         return increment
                 .flatMap(given -> ofPeriod(given.fromMillis(), export.atMillis(), table))
                 .or(() -> ofSetting(firstMillis, export.atMillis(), recovery))
-                .or(() -> archive.window(table.id()).flatMap(window -> ofWindow(export, window)))
+                .or(() ->
+                        archive.restorable(table.id()).flatMap(window -> ofWindow(export, window)))
                 .<ApiError>map(ApiError.InvalidExportTime::new)
-                .or(() -> lackOfWindow(table));
+                .or(() -> lackOfWindow(export, table));
     }
 
     private Optional<String> ofPeriod(long fromMillis, long toMillis, TableDescriptor table) {
@@ -93,8 +94,9 @@ final class ExportTimes {
                 : Optional.empty();
     }
 
-    private static Optional<String> ofWindow(Transfer export, ArchiveStatus.Window window) {
+    private Optional<String> ofWindow(Transfer export, ArchiveStatus.Window window) {
         return export.moments().stream()
+                .filter(micros -> !archive.isReading(micros))
                 .filter(micros ->
                         micros < window.earliestMicros()
                                 || window.gaps().stream().anyMatch(gap -> gap.contains(micros)))
@@ -102,16 +104,21 @@ final class ExportTimes {
                 .map(micros ->
                         INVALID
                                 + "the archive does not have the table at "
-                                + time(TimeUnit.MICROSECONDS.toMillis(micros)));
+                                + time(TimeUnit.MICROSECONDS.toMillis(micros))
+                                + archive.causeOfLoss(window.table(), micros));
     }
 
     /**
      * Without a window, only a table that was archived from its creation on is sure to get the
      * moment.
      */
-    private Optional<ApiError> lackOfWindow(TableDescriptor table) {
+    private Optional<ApiError> lackOfWindow(Transfer export, TableDescriptor table) {
         boolean isYoung = context.wallMillis() - table.identity().createdAtMillis() < YOUNG_MILLIS;
-        if (archive.window(table.id()).isPresent() || (archive.archivesAll() && isYoung)) {
+        if (archive.window(table.id()).isPresent()
+                || archive.restorable(table.id())
+                        .filter(window -> window.contains(export.atMicros()))
+                        .isPresent()
+                || (archive.archivesAll() && isYoung)) {
             return Optional.empty();
         }
         return Optional.of(

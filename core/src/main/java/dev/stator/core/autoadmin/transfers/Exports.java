@@ -71,7 +71,14 @@ final class Exports implements JobKind {
     public Optional<JobOrder.Task> task(Job job) {
         return history.running(job.id())
                 .filter(_ -> obstacle(job).isEmpty())
-                .map(export -> new JobOrder.Export(export, archive.epoch().orElseThrow()));
+                .map(export ->
+                        new JobOrder.Export(
+                                export,
+                                export.moments().stream()
+                                        .map(micros ->
+                                                archive.locate(export.table().id(), micros)
+                                                        .orElseThrow())
+                                        .toList()));
     }
 
     @Override
@@ -80,8 +87,15 @@ final class Exports implements JobKind {
                 .or(() ->
                         history.running(job.id())
                                 .flatMap(export ->
-                                        settling.obstacle(
-                                                job, export.table().id(), export.atMicros())));
+                                        export.moments().stream()
+                                                .flatMap(micros ->
+                                                        settling
+                                                                .obstacle(
+                                                                        job,
+                                                                        export.table().id(),
+                                                                        micros)
+                                                                .stream())
+                                                .findFirst()));
     }
 
     @Override

@@ -143,7 +143,9 @@ public final class TransferAdmin {
         } else if (request.spec().kind() == TransferSpec.Kind.EXPORT) {
             TableId table = request.table().id();
             archive.settleUntil(
-                    () -> !archive.isArchived(table) || archive.window(table).isPresent(),
+                    () ->
+                            !archive.isArchived(table)
+                                    || (archive.window(table).isPresent() && !archive.isReading(0)),
                     WINDOW_NANOS,
                     () ->
                             context.submit(

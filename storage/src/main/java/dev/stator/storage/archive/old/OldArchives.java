@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.old;
 
+import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.wire.ClusterRestore.Query;
 import dev.stator.core.wire.ClusterRestore.Reading;
@@ -38,6 +39,8 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     private final long memoryBytes;
     private final LongSupplier clock;
     private final Runnable wake;
+    private final EpochChecker.Setup setup;
+    private final EpochChecks checks;
 
     /** Both maps are guarded by this object, which no blocking call holds. */
     private final Map<OldEpoch, Open> archives = new LinkedHashMap<>();
@@ -88,6 +91,18 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         this.memoryBytes = memoryBytes;
         this.clock = clock;
         this.wake = wake;
+        setup = new EpochChecker.Setup(places, ownCluster, memoryBytes, clock);
+        checks = new EpochChecks(setup, wake);
+    }
+
+    /** Returns the checks, which have steps of their own, since a former store may be silent. */
+    public EpochChecks checks() {
+        return checks;
+    }
+
+    @Override
+    public Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand) {
+        return checks.check(orders, demand);
     }
 
     @Override
@@ -132,7 +147,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     private Open open(OldEpoch old) throws IOException {
         Open open = find(old);
         if (open == null) {
-            open = add(old, new Open(new OldArchive(places.open(old.place()), old, memoryBytes)));
+            open = add(old, new Open(setup.open(old)));
             wake.run();
         }
         return open;
@@ -147,7 +162,13 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     private synchronized Open add(OldEpoch old, Open open) throws IOException {
-        if (archives.size() >= ARCHIVES_MAX && !archives.containsKey(old)) {
+        // The cluster's earlier epochs have no log objects to fold, and hold only a manifest.
+        if (!old.cluster().equals(ownCluster)
+                && archives.keySet().stream()
+                                .filter(each -> !each.cluster().equals(ownCluster))
+                                .count()
+                        >= ARCHIVES_MAX
+                && !archives.containsKey(old)) {
             throw new IOException(
                     ARCHIVES_MAX
                             + " other old archives are open; each is closed 2 minutes after its last use");
@@ -204,6 +225,10 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         Query query = asked.query;
         try {
             if (asked.old == null) {
+                if (query.place().startsWith("s3:") && query.place().contains(OldEpoch.AT)) {
+                    throw new IOException(
+                            "a bucket is read at the endpoint of the nodes, and can name no other");
+                }
                 asked.old =
                         places.open(query.place()).find(query.cluster(), query.epoch(), ownCluster);
                 Open open = open(asked.old);
@@ -282,6 +307,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        checks.close();
         for (Open open : openNow()) {
             open.archive.close();
         }

@@ -117,7 +117,8 @@ final class TestArchive {
                 contradictions,
                 checkDemand,
                 level,
-                acceptedLosses);
+                acceptedLosses,
+                List.of());
     }
 
     /** Moves the wall clock alone. */

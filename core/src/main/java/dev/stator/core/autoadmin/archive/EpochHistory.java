@@ -1,0 +1,259 @@
+package dev.stator.core.autoadmin.archive;
+
+import dev.stator.core.autoadmin.archive.Windows.Stretch;
+import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.context.EpochCheck.Found;
+import dev.stator.core.autoadmin.context.EpochCheck.Missing;
+import dev.stator.core.autoadmin.records.EarlierEpoch;
+import dev.stator.core.autoadmin.records.EpochRecord;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.PointInTimeRecovery;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Says what the epochs beside the present one give, and what they have lost. A running cluster and
+ * {@code stator verify} both judge by it.
+ *
+ * @param places the present one first, and then those that are searched for any epoch
+ * @param checks the results for {@link #orders}
+ */
+public record EpochHistory(
+        EpochRecord record, List<String> places, Map<EpochCheck.Id, EpochCheck> checks) {
+    /** A cluster that has archived in a place for longer was not there by mistake. */
+    private static final long MISTAKE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
+
+    /** Returns the epochs that windows or the moments of backups need, the oldest first. */
+    public List<EpochCheck.Order> orders(List<TableMoment> backups, long nowMillis) {
+        Map<EpochCheck.Id, List<TableMoment>> needed = new LinkedHashMap<>();
+        record.earlier().stream()
+                .filter(each -> !each.hasExpired(nowMillis))
+                .forEach(
+                        each -> needed.put(new EpochCheck.Id("", each.epoch()), new ArrayList<>()));
+        backups.forEach(moment ->
+                needed.computeIfAbsent(EpochCheck.Id.of(moment), _ -> new ArrayList<>())
+                        .add(moment));
+        needed.remove(new EpochCheck.Id("", record.epoch()));
+        return needed.entrySet().stream()
+                .map(each -> order(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    private EpochCheck.Order order(EpochCheck.Id id, List<TableMoment> backups) {
+        EarlierEpoch.Seen seen =
+                record.earlier().stream()
+                        .filter(each -> id.equals(new EpochCheck.Id("", each.epoch())))
+                        .map(EarlierEpoch::seen)
+                        .findFirst()
+                        .orElse(EarlierEpoch.Seen.NEVER);
+        Set<String> candidates = new LinkedHashSet<>(places);
+        if (id.cluster().isEmpty()) {
+            candidates.addAll(seen.place().isEmpty() ? formerPlaces() : List.of(seen.place()));
+        }
+        backups.forEach(
+                moment -> moment.old().ifPresent(old -> candidates.add(withEndpoint(old.place()))));
+        return new EpochCheck.Order(
+                id,
+                List.copyOf(candidates),
+                seen.manifest(),
+                backups.stream().map(EpochHistory::pinOf).toList());
+    }
+
+    private List<String> formerPlaces() {
+        return record.earlier().stream()
+                .map(each -> each.seen().place())
+                .filter(place -> !place.isEmpty())
+                .toList();
+    }
+
+    /** The record of an adopted backup names no endpoint, and the cluster may have another now. */
+    private String withEndpoint(String place) {
+        return Stream.concat(formerPlaces().stream(), places.stream())
+                .filter(known -> known.startsWith(place + OldEpoch.AT))
+                .findFirst()
+                .orElse(place);
+    }
+
+    static Pin pinOf(TableMoment moment) {
+        return new Pin(moment.table(), moment.atMicros());
+    }
+
+    public EpochCheck checkOf(TableMoment moment) {
+        return checks.getOrDefault(EpochCheck.Id.of(moment), EpochCheck.NONE);
+    }
+
+    EpochCheck checkOf(EarlierEpoch earlier) {
+        return checks.getOrDefault(new EpochCheck.Id("", earlier.epoch()), EpochCheck.NONE);
+    }
+
+    /** Judges the moment of a backup in another epoch. */
+    public Verdict verdict(TableMoment moment) {
+        EpochCheck check = checkOf(moment);
+        if (check.contents().orElse(null) instanceof Missing(String cause)) {
+            return new Verdict.Lost(cause);
+        }
+        return check.found()
+                .filter(Found::isChecked)
+                .map(found -> found.pins().get(pinOf(moment)))
+                .<Verdict>map(
+                        cause -> cause.isEmpty() ? new Verdict.Whole() : new Verdict.Lost(cause))
+                .orElseGet(Verdict.Unchecked::new);
+    }
+
+    /** The manifest alone will do for an epoch that was sound at its last check. */
+    Optional<Found> usable(EarlierEpoch earlier) {
+        return checkOf(earlier)
+                .found()
+                .filter(found -> found.isChecked() || earlier.damage().cause().isEmpty());
+    }
+
+    /** Returns the moment in the latest of the earlier epochs that has it. */
+    Optional<TableMoment> find(TableId table, long micros) {
+        return record.earlier().reversed().stream()
+                .filter(earlier -> micros <= earlier.untilMicros())
+                .flatMap(earlier -> usable(earlier).stream())
+                .filter(found ->
+                        found.windows().containsKey(table)
+                                && found.windows().get(table).contains(micros))
+                .findFirst()
+                .map(found -> TableMoment.of(found.where(), table, micros));
+    }
+
+    /** Adds what earlier epochs have from a moment on to a table's window in the present one. */
+    public Optional<Window> window(TableId table, Optional<Window> present, long fromMicros) {
+        List<Stretch> all = stretches(table, present, fromMicros);
+        boolean endsInGap =
+                present.stream()
+                        .flatMap(window -> window.gaps().stream())
+                        .anyMatch(gap -> gap.toMicros() == Gap.OPEN);
+        return all.isEmpty() || record.earlier().isEmpty()
+                ? present
+                : Optional.of(Windows.of(table, all, endsInGap));
+    }
+
+    private List<Stretch> stretches(TableId table, Optional<Window> present, long fromMicros) {
+        List<Stretch> all = new ArrayList<>();
+        present.ifPresent(window -> Windows.within(window, 0, Long.MAX_VALUE).forEach(all::add));
+        for (EarlierEpoch earlier : record.earlier()) {
+            usable(earlier)
+                    .map(found -> found.windows().get(table))
+                    .ifPresent(window ->
+                            Windows.within(window, fromMicros, earlier.untilMicros())
+                                    .forEach(all::add));
+        }
+        return all;
+    }
+
+    /** Returns the first moment to which an archived table is promised to be restorable. */
+    public static long promisedMicros(TableDescriptor table, long nowMillis) {
+        PointInTimeRecovery recovery = table.settings().recovery();
+        return TimeUnit.MILLISECONDS.toMicros(
+                Math.max(
+                        table.identity().createdAtMillis(),
+                        Math.min(
+                                nowMillis - TimeUnit.DAYS.toMillis(ArchivedTables.DAYS_MIN),
+                                recovery == null
+                                        ? nowMillis
+                                        : recovery.earliestMillis(nowMillis))));
+    }
+
+    /** Returns the moments from one on that an epoch has lost, and that no other has. */
+    public List<Loss> losses(
+            EarlierEpoch earlier, TableId table, Optional<Window> present, long fromMicros) {
+        if (earlier.damage().isAccepted(table) || wasMistake(earlier)) {
+            return List.of();
+        }
+        return damage(earlier, table)
+                .flatMap(loss ->
+                        Windows.without(
+                                        new Stretch(
+                                                Math.max(fromMicros, loss.fromMicros()),
+                                                loss.toMicros()),
+                                        stretches(table, present, fromMicros))
+                                .map(lost ->
+                                        new Loss(
+                                                table,
+                                                lost.fromMicros(),
+                                                lost.toMicros(),
+                                                loss.cause())))
+                .toList();
+    }
+
+    private Stream<Loss> damage(EarlierEpoch earlier, TableId table) {
+        EpochCheck check = checkOf(earlier);
+        if (check.isComplete() && check.found().isPresent()) {
+            return check.found().get().losses().stream()
+                    .filter(loss -> loss.table().equals(table))
+                    .map(loss ->
+                            new Loss(
+                                    table,
+                                    loss.fromMicros(),
+                                    Math.min(loss.toMicros(), earlier.untilMicros()),
+                                    loss.cause()));
+        }
+        long toMicros =
+                earlier.wasMissing()
+                        ? TimeUnit.MILLISECONDS.toMicros(earlier.leftMillis())
+                        : earlier.untilMicros();
+        return absence(earlier)
+                .or(() ->
+                        Optional.of(earlier.damage().cause())
+                                .filter(_ -> earlier.damage().lost().contains(table)))
+                .map(cause ->
+                        new Loss(
+                                table,
+                                TimeUnit.MILLISECONDS.toMicros(earlier.sinceMillis()),
+                                toMicros,
+                                cause))
+                .stream();
+    }
+
+    /**
+     * Returns why none of an epoch's moments can be offered. A former store that has never answered
+     * counts, or nobody could accept that it is gone.
+     */
+    Optional<String> absence(EarlierEpoch earlier) {
+        EpochCheck check = checkOf(earlier);
+        if (check.contents().orElse(null) instanceof Missing(String cause)) {
+            return Optional.of(cause);
+        }
+        return Optional.of(check.error())
+                .filter(error ->
+                        !error.isEmpty()
+                                && check.contents().isEmpty()
+                                && !places.contains(earlier.seen().place()));
+    }
+
+    /** Returns whether a missing epoch needs no alarm. */
+    boolean wasMistake(EarlierEpoch earlier) {
+        return absence(earlier).isPresent() && isShortStay(earlier);
+    }
+
+    /**
+     * Returns whether the epoch was a short stay in a wrong place, from which the cluster has come
+     * back.
+     */
+    boolean isShortStay(EarlierEpoch earlier) {
+        return earlier.wasMissing()
+                && earlier.seen().untilMillis() - earlier.sinceMillis() < MISTAKE_MILLIS_MAX
+                && record.earlier().stream()
+                        .takeWhile(before -> before.epoch() != earlier.epoch())
+                        .filter(EarlierEpoch::wasMissing)
+                        .flatMap(before -> checkOf(before).found().stream())
+                        .anyMatch(found -> found.where().place().equals(places.getFirst()));
+    }
+}

@@ -1,0 +1,373 @@
+package dev.stator.core.autoadmin.archive;
+
+import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.context.EpochCheck.Found;
+import dev.stator.core.autoadmin.records.BackupRecords;
+import dev.stator.core.autoadmin.records.EarlierEpoch;
+import dev.stator.core.autoadmin.records.EarlierEpoch.Damage;
+import dev.stator.core.autoadmin.records.EarlierEpoch.Seen;
+import dev.stator.core.autoadmin.records.EpochRecord;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveReport;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
+import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Has the earlier epochs and those of adopted backups checked during one tenure, and records the
+ * results.
+ *
+ * <p>It also records how far the present epoch has come. A copy of the directories has that record
+ * as it was when the copy was made, so both clusters know a moment up to which their histories are
+ * the same.
+ */
+final class OtherEpochs {
+    private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The progress is recorded after writes, and so often without them. */
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** In the long run it is recorded at most so often, since the archive keeps each version. */
+    private static final long PROGRESS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final int PROGRESS_BURST = 60;
+
+    private final AdminContext context;
+    private final List<String> places;
+    private final EpochClaim claim;
+    private final SpoolPoll poll;
+    private final ArchivedTables tables;
+    private List<EpochCheck.Order> orders = List.of();
+    private List<ArchiveAssignment.Need> needs = List.of();
+    private Map<EpochCheck.Id, EpochCheck> checks = Map.of();
+    private Map<Long, List<Loss>> losses = Map.of();
+    private long orderedVersion = -1;
+    private long orderedChanges;
+    private long reviewedNanos;
+    private boolean isReviewed;
+    private boolean isNoting;
+    private long progressNanos;
+    private long allowedNanos;
+    private Optional<ArchiveStatus> recorded = Optional.empty();
+
+    OtherEpochs(
+            AdminContext context,
+            List<String> places,
+            EpochClaim claim,
+            SpoolPoll poll,
+            ArchivedTables tables) {
+        this.context = context;
+        this.places = places;
+        this.claim = claim;
+        this.poll = poll;
+        this.tables = tables;
+        reviewedNanos = context.nowNanos();
+        allowedNanos = context.nowNanos() - PROGRESS_BURST * PROGRESS_NANOS;
+    }
+
+    EpochHistory history() {
+        return new EpochHistory(claim.record(), places, checks);
+    }
+
+    /**
+     * @param status of the present epoch, once that is confirmed
+     */
+    void tick(Optional<ArchiveStatus> status, long demand) {
+        if (!claim.isSettled()) {
+            return;
+        }
+        if (context.nowNanos() - reviewedNanos >= REVIEW_NANOS) {
+            reviewedNanos = context.nowNanos();
+            orderedVersion = -1;
+        }
+        order();
+        Map<EpochCheck.Id, EpochCheck> before = checks;
+        checks =
+                context.host()
+                        .oldArchives()
+                        .map(port -> port.check(orders, demand))
+                        .orElse(Map.of());
+        isReviewed &= checks.equals(before);
+        if (status.isPresent() && !isReviewed) {
+            review(status.get());
+            isReviewed = true;
+        }
+    }
+
+    private void order() {
+        BackupRecords backups = context.records().backups();
+        EpochRecord record = claim.record();
+        if (orderedVersion == record.version() && orderedChanges == backups.changes()) {
+            return;
+        }
+        orderedVersion = record.version();
+        orderedChanges = backups.changes();
+        isReviewed = false;
+        orders =
+                history()
+                        .orders(
+                                backups.all().stream()
+                                        .flatMap(backup -> backup.moment().stream())
+                                        .toList(),
+                                context.wallMillis());
+        Map<Long, Long> until = new TreeMap<>();
+        Map<Long, List<Pin>> pins = new TreeMap<>();
+        for (EarlierEpoch earlier : record.earlier()) {
+            until.put(earlier.epoch(), earlier.untilMicros());
+            pins.put(earlier.epoch(), List.of());
+        }
+        orders.stream()
+                .filter(order -> order.id().cluster().isEmpty())
+                .forEach(order -> pins.put(order.id().epoch(), order.pins()));
+        needs =
+                pins.entrySet().stream()
+                        .map(each ->
+                                new ArchiveAssignment.Need(
+                                        each.getKey(),
+                                        until.getOrDefault(each.getKey(), 0L),
+                                        each.getValue()))
+                        .toList();
+    }
+
+    List<ArchiveAssignment.Need> needs() {
+        order();
+        return needs;
+    }
+
+    private void review(ArchiveStatus status) {
+        EpochHistory history = history();
+        EpochRecord record = history.record();
+        Map<TableId, Window> windows = new TreeMap<>();
+        status.windows().forEach(window -> windows.put(window.table(), window));
+        losses = new LinkedHashMap<>();
+        for (EarlierEpoch earlier : record.earlier()) {
+            losses.put(
+                    earlier.epoch(),
+                    tables.ids().stream()
+                            .filter(table -> !table.equals(TableId.NONE))
+                            .flatMap(table ->
+                                    history
+                                            .losses(
+                                                    earlier,
+                                                    table,
+                                                    Optional.ofNullable(windows.get(table)),
+                                                    promisedMicros(table))
+                                            .stream())
+                            .toList());
+        }
+        if (isNoting || !claim.recordsHistory()) {
+            return;
+        }
+        Seen seen = progress(status).orElse(record.seen());
+        if (!seen.equals(record.seen()) || !checked().equals(record.earlier())) {
+            isNoting = true;
+            claim.note(
+                    before ->
+                            before.with(
+                                    before.epoch() == status.epoch() ? seen : before.seen(),
+                                    checked()),
+                    () -> {
+                        isNoting = false;
+                        tellMistakes(history);
+                    });
+        }
+    }
+
+    private void tellMistakes(EpochHistory before) {
+        for (EarlierEpoch earlier : before.record().earlier()) {
+            if (before.wasMistake(earlier) && !earlier.damage().isAccepted(TableId.NONE)) {
+                context.journal()
+                        .note(
+                                "the archive is back in its place, and windows may have a gap from %s to %s: %s"
+                                        .formatted(
+                                                Instant.ofEpochMilli(earlier.sinceMillis()),
+                                                Instant.ofEpochMilli(earlier.leftMillis()),
+                                                before.absence(earlier).orElseThrow()));
+            }
+        }
+    }
+
+    /** Returns how far the present epoch has come, if that is to be recorded now. */
+    private Optional<Seen> progress(ArchiveStatus status) {
+        long nowNanos = context.nowNanos();
+        ArchivedMoments moments = status.moments();
+        ArchivedMoments before =
+                recorded.filter(known -> known.token() == status.token())
+                        .map(ArchiveStatus::moments)
+                        .orElse(null);
+        boolean isDue =
+                before == null
+                        || nowNanos - progressNanos >= IDLE_NANOS
+                        || !before.wholePins().containsAll(moments.wholePins())
+                        || (nowNanos - allowedNanos >= 0
+                                && tables.ids().stream()
+                                        .anyMatch(table ->
+                                                !table.equals(TableId.NONE)
+                                                        && before.reachOf(table).highestMicros()
+                                                                != moments.reachOf(table)
+                                                                        .highestMicros()));
+        if (!isDue || status.manifest().number() == 0) {
+            return Optional.empty();
+        }
+        recorded = Optional.of(status);
+        progressNanos = nowNanos;
+        allowedNanos =
+                nowNanos
+                        + PROGRESS_NANOS
+                        - Math.clamp(nowNanos - allowedNanos, 0, PROGRESS_BURST * PROGRESS_NANOS);
+        return Optional.of(
+                new Seen(
+                        places.getFirst(),
+                        status.manifest().number(),
+                        Math.min(context.wallMillis(), status.manifest().publishedMillis())));
+    }
+
+    private List<EarlierEpoch> checked() {
+        return claim.record().earlier().stream()
+                .map(earlier -> earlier.with(seen(earlier), damage(earlier)))
+                .toList();
+    }
+
+    /** An epoch that has only what this cluster's nodes have uploaded is its history to the end. */
+    private Seen seen(EarlierEpoch earlier) {
+        Seen known = earlier.seen();
+        Found found = history().checkOf(earlier).found().orElse(null);
+        if (found == null || found.manifest().number() < known.manifest()) {
+            return known;
+        }
+        long endMillis =
+                !isOwn(found.manifest())
+                        ? 0
+                        : TimeUnit.MICROSECONDS.toMillis(
+                                found.windows().values().stream()
+                                        .mapToLong(Window::latestMicros)
+                                        .max()
+                                        .orElse(0));
+        return new Seen(
+                found.where().place(), known.manifest(), Math.max(known.untilMillis(), endMillis));
+    }
+
+    private boolean isOwn(ArchiveStatus.Manifest manifest) {
+        Map<NodeId, List<ArchiveReport.Uploaded>> uploads = new TreeMap<>();
+        poll.vouched().forEach(node -> uploads.put(node.node(), node.runs()));
+        return uploads.keySet().containsAll(poll.presentNodes())
+                && uploads.entrySet().stream()
+                        .noneMatch(node -> manifest.isAheadOf(node.getKey(), node.getValue()))
+                && manifest.folded().stream()
+                        .anyMatch(node ->
+                                !node.runs().isEmpty()
+                                        && uploads.getOrDefault(node.node(), List.of()).stream()
+                                                .anyMatch(own ->
+                                                        own.run() == node.runs().getLast().run()));
+    }
+
+    private Damage damage(EarlierEpoch earlier) {
+        EpochHistory history = history();
+        EpochCheck check = history.checkOf(earlier);
+        Damage known = earlier.damage();
+        Optional<String> cause = history.absence(earlier);
+        if (cause.isEmpty() && !check.isComplete()) {
+            return known;
+        }
+        List<TableId> lost = lossesOf(earlier).stream().map(Loss::table).toList();
+        List<TableId> accepted =
+                history.wasMistake(earlier) ? List.of(TableId.NONE) : known.accepted();
+        // The first cause stays, since each error of a store may have another text.
+        return cause.or(() ->
+                        check.found()
+                                .flatMap(found -> found.losses().stream().findFirst())
+                                .map(Loss::cause))
+                .map(text ->
+                        new Damage(known.cause().isEmpty() ? text : known.cause(), lost, accepted))
+                .orElse(Damage.NONE);
+    }
+
+    private List<Loss> lossesOf(EarlierEpoch earlier) {
+        return losses.getOrDefault(earlier.epoch(), List.of()).stream()
+                .filter(loss -> !earlier.damage().isAccepted(loss.table()))
+                .toList();
+    }
+
+    Stream<Loss> losses() {
+        return claim.record().earlier().stream().flatMap(earlier -> lossesOf(earlier).stream());
+    }
+
+    void accept(TableId table, Runnable then) {
+        if (losses().noneMatch(loss -> loss.table().equals(table))) {
+            context.next(then);
+            return;
+        }
+        UnaryOperator<EarlierEpoch> accept =
+                earlier ->
+                        lossesOf(earlier).stream().anyMatch(loss -> loss.table().equals(table))
+                                ? earlier.with(earlier.seen(), earlier.damage().accept(table))
+                                : earlier;
+        claim.note(
+                before ->
+                        before.with(before.seen(), before.earlier().stream().map(accept).toList()),
+                then);
+    }
+
+    /** A deleted table has what its epochs have kept. */
+    long promisedMicros(TableId table) {
+        return context.tables()
+                .find(table)
+                .map(known -> EpochHistory.promisedMicros(known.table(), context.wallMillis()))
+                .orElse(0L);
+    }
+
+    /** Returns whether an epoch may have this moment or later ones, and is not read yet. */
+    boolean isReading(long micros) {
+        EpochHistory history = history();
+        return context.host().oldArchives().isPresent()
+                && history.record().earlier().stream()
+                        .filter(earlier ->
+                                !earlier.hasExpired(context.wallMillis())
+                                        && TimeUnit.MICROSECONDS.toMillis(micros)
+                                                <= earlier.leftMillis()
+                                        && history.absence(earlier).isEmpty())
+                        .anyMatch(earlier ->
+                                history.usable(earlier).isEmpty()
+                                        || seen(earlier).untilMillis()
+                                                != earlier.seen().untilMillis());
+    }
+
+    /** Returns the checks that have backups, or of whose windows the loss is not known. */
+    Stream<EpochCheck> awaited() {
+        EpochHistory history = history();
+        return orders.stream()
+                .filter(order ->
+                        !order.pins().isEmpty()
+                                || history.record().earlier().stream()
+                                        .noneMatch(earlier ->
+                                                earlier.epoch() == order.id().epoch()
+                                                        && (history.absence(earlier).isPresent()
+                                                                || history.isShortStay(earlier))
+                                                        && !history.checkOf(earlier)
+                                                                .error()
+                                                                .isEmpty()))
+                .flatMap(order -> Stream.ofNullable(checks.get(order.id())));
+    }
+
+    boolean isComplete() {
+        return orderedVersion >= 0 && awaited().allMatch(EpochCheck::isComplete);
+    }
+
+    void end() {
+        context.host().oldArchives().ifPresent(port -> checks = port.check(List.of(), 0));
+    }
+}

@@ -1,0 +1,305 @@
+package dev.stator.storage.archive.old;
+
+import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.context.EpochCheck.Contents;
+import dev.stator.core.autoadmin.context.EpochCheck.Order;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.manifest.TableHistory;
+import dev.stator.storage.archive.objects.MissingPlaceException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one epoch that the cluster does not write, in rounds. A round has these stages:
+ *
+ * <pre>
+ * search    lists the manifests in each place. It ends the round if they are as before, and all was sound
+ * manifest  reads the manifest alone, if nothing is known yet
+ * parts     reads the parts that were not found sound since the last demand, or in the last day
+ * </pre>
+ *
+ * One thread calls {@link #step}; any thread orders, and asks for the result.
+ */
+final class EpochChecker implements AutoCloseable {
+    static final long ROUND_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+    /** The pause while something is lost, or a store fails. */
+    static final long RETRY_MICROS = TimeUnit.SECONDS.toMicros(3);
+
+    static final long PERIOD_MICROS = TimeUnit.DAYS.toMicros(1);
+
+    /** So many rounds in a row must fail, and so many searches find nothing, before it is told. */
+    private static final int ATTEMPTS = 3;
+
+    /** While something is lost, a pause is so many times as long as the round before it. */
+    private static final int PAUSE_FACTOR = 10;
+
+    /**
+     * @param cluster the own one
+     * @param clock the wall clock in microseconds
+     */
+    record Setup(Place.Opener places, String cluster, long memoryBytes, LongSupplier clock) {
+        OldArchive open(OldEpoch old) throws IOException {
+            Place place = places.open(old.place());
+            return new OldArchive(
+                    old.cluster().equals(cluster) ? EpochFolder.of(place, old) : place,
+                    old,
+                    memoryBytes);
+        }
+    }
+
+    private record Wanted(Order order, long demand) {}
+
+    private record Located(OldEpoch where, long manifest) {}
+
+    private final Setup setup;
+    private final Set<String> sound = new HashSet<>();
+    private volatile Wanted wanted;
+    private volatile EpochCheck result = EpochCheck.NONE;
+    private Wanted begun;
+    private Optional<Located> located = Optional.empty();
+    private long demandRead;
+    private @Nullable OldArchive archive;
+    private boolean readsParts;
+    private boolean isSound;
+    private int failures;
+    private long soundSinceMicros;
+    private long beganMicros;
+    private long endedMicros;
+    private long pauseMicros;
+
+    EpochChecker(Setup setup, Order order, long demand) {
+        this.setup = setup;
+        wanted = new Wanted(order, demand);
+        begun = wanted;
+    }
+
+    /** Returns whether that is news. */
+    boolean order(Order order, long demand) {
+        Wanted before = wanted;
+        wanted = new Wanted(order, demand);
+        return !wanted.equals(before);
+    }
+
+    EpochCheck result() {
+        return result;
+    }
+
+    boolean isReading() {
+        return archive != null;
+    }
+
+    boolean isDue() {
+        return archive != null
+                || !wanted.equals(begun)
+                || Math.abs(setup.clock().getAsLong() - endedMicros) >= pauseMicros;
+    }
+
+    void step() throws IOException {
+        try {
+            if (archive == null) {
+                begin();
+            } else if (archive.isCurrent()) {
+                finish(archive.view().orElseThrow());
+            } else {
+                archive.step(setup.clock().getAsLong());
+            }
+        } catch (IOException | RuntimeException e) {
+            isSound = false;
+            if (++failures >= ATTEMPTS) {
+                result =
+                        new EpochCheck(
+                                result.contents(),
+                                "the folder %s cannot be read: %s"
+                                        .formatted(
+                                                folder(),
+                                                Objects.requireNonNullElse(
+                                                        e.getMessage(), e.toString())),
+                                result.demandServed());
+            }
+            pause(failures < ATTEMPTS ? 0 : RETRY_MICROS);
+        }
+    }
+
+    private String cluster() {
+        String named = begun.order().id().cluster();
+        return named.isEmpty() ? setup.cluster() : named;
+    }
+
+    private String folder() {
+        return cluster() + "/" + Epoch.digits(begun.order().id().epoch());
+    }
+
+    private void begin() throws IOException {
+        Wanted before = begun;
+        begun = wanted;
+        beganMicros = setup.clock().getAsLong();
+        Optional<Located> last = located;
+        Optional<Located> next = search();
+        for (int i = 1; i < ATTEMPTS && next.isEmpty(); i++) {
+            next = search();
+        }
+        if (!next.map(Located::where).equals(last.map(Located::where))
+                || demandRead != begun.demand()
+                || Math.abs(beganMicros - soundSinceMicros) >= PERIOD_MICROS) {
+            sound.clear();
+            soundSinceMicros = beganMicros;
+            demandRead = begun.demand();
+            isSound = false;
+        }
+        located = next;
+        if (next.isEmpty()) {
+            end(
+                    new EpochCheck.Missing(
+                            "the folder %s is not in %s"
+                                    .formatted(
+                                            folder(), String.join(" or ", begun.order().places()))),
+                    false);
+        } else if (isSound && next.equals(last) && begun.equals(before)) {
+            pause(ROUND_MICROS);
+        } else {
+            open(next.get().where());
+        }
+    }
+
+    /** A place that does not answer may have the epoch, or a later state of it. */
+    private Optional<Located> search() throws IOException {
+        Order order = begun.order();
+        Optional<Located> best = Optional.empty();
+        IOException failure = null;
+        for (String place : order.places()) {
+            OldEpoch where = new OldEpoch(place, cluster(), order.id().epoch());
+            try {
+                long latest = latestManifest(where);
+                if (latest > best.map(Located::manifest).orElse(0L)) {
+                    best = Optional.of(new Located(where, latest));
+                }
+                if (order.manifest() > 0 && latest >= order.manifest()) {
+                    return best;
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null && (best.isEmpty() || order.manifest() > 0)) {
+            throw failure;
+        }
+        return best;
+    }
+
+    /** Returns zero if the place has none, or does not exist. */
+    private long latestManifest(OldEpoch where) throws IOException {
+        Place place;
+        try {
+            place = setup.places().open(where.place());
+        } catch (IOException _) {
+            return 0;
+        }
+        try {
+            List<Long> numbers =
+                    new Manifests(place.epoch(where.cluster(), where.epoch())).numbersAbove(0);
+            return numbers.isEmpty() ? 0 : numbers.getLast();
+        } catch (MissingPlaceException _) {
+            return 0;
+        }
+    }
+
+    private void open(OldEpoch where) throws IOException {
+        Place.Latest latest =
+                EpochFolder.of(setup.places().open(where.place()), where)
+                        .epochsOf(where.cluster())
+                        .getFirst();
+        if (latest.manifest().isEmpty()) {
+            end(
+                    new EpochCheck.Missing(
+                            String.valueOf(Place.withoutManifest(latest).getMessage())),
+                    false);
+            return;
+        }
+        readsParts = result.contents().isPresent();
+        archive = setup.open(where);
+        archive.resumeCheck(sound::contains, sound::add);
+        archive.readAgain(readsParts);
+    }
+
+    private void finish(OldArchive.View view) throws IOException {
+        Map<TableId, Window> windows = new TreeMap<>();
+        List<Loss> losses = new ArrayList<>();
+        Set<Pin> whole = new HashSet<>();
+        for (TableHistory table : view.manifest().tables()) {
+            table.window(0).ifPresent(window -> windows.put(table.id(), window));
+            table.wholePins().forEach(micros -> whole.add(new Pin(table.id(), micros)));
+        }
+        String cause =
+                view.damage().isEmpty()
+                        ? "the folder %s in %s no longer keeps its moment"
+                                .formatted(folder(), view.old().place())
+                        : view.damage().getFirst();
+        Map<Pin, String> pins = new LinkedHashMap<>();
+        for (Pin pin : begun.order().pins()) {
+            Window window = windows.get(pin.table());
+            boolean isWhole =
+                    whole.contains(pin) || (window != null && window.contains(pin.micros()));
+            pins.put(pin, isWhole ? "" : cause);
+        }
+        var manifest =
+                new ArchiveStatus.Manifest(
+                        located.orElseThrow().manifest(),
+                        view.writtenMillis(),
+                        0,
+                        0,
+                        view.manifest().folded());
+        Contents found =
+                new EpochCheck.Found(view.old(), readsParts, manifest, windows, losses, pins);
+        if (readsParts) {
+            end(found, losses.isEmpty() && !pins.containsValue(cause));
+        } else {
+            result = new EpochCheck(Optional.of(found), "", 0);
+            pause(0);
+        }
+    }
+
+    private void end(Contents contents, boolean isWhole) throws IOException {
+        result = new EpochCheck(Optional.of(contents), "", begun.demand());
+        isSound = isWhole;
+        failures = 0;
+        pause(
+                isWhole
+                        ? ROUND_MICROS
+                        : Math.clamp(
+                                PAUSE_FACTOR * (setup.clock().getAsLong() - beganMicros),
+                                RETRY_MICROS,
+                                ROUND_MICROS));
+    }
+
+    private void pause(long micros) throws IOException {
+        endedMicros = setup.clock().getAsLong();
+        pauseMicros = micros;
+        close();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (OldArchive _ = archive) {
+            archive = null;
+        }
+    }
+}
