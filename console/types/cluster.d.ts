@@ -133,6 +133,9 @@ interface Archive {
     Error?: string;
   }[];
   Findings: { Kind: string; Open: boolean; Found?: string; Detail: string }[];
+  LostBackups: number;
+  LostWindows: number;
+  Losses: { Kind: 'BACKUP' | 'WINDOW' | 'SHORT_BACKUP'; Id: string; Account?: string; Detail: string }[];
 }
 
 interface Job {

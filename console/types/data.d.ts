@@ -77,6 +77,7 @@ interface BackupSummary {
   BackupArn: string;
   BackupName: string;
   BackupStatus: string;
+  StatorWarning?: string;
   BackupType: string;
   BackupCreationDateTime: number;
   BackupSizeBytes?: number;

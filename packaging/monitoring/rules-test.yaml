@@ -11,6 +11,8 @@ tests:
       - {series: 'stator_overload_refusals_total{job="stator", instance="good", cause="node"}', values: 7x90}
       - {series: 'stator_archive_gaps{job="stator", instance="bad"}', values: 0x80 1x10}
       - {series: 'stator_archive_gaps{job="stator", instance="good"}', values: 1x90}
+      - {series: 'stator_archive_lost_backups{job="stator", instance="bad"}', values: 1x70 stale}
+      - {series: 'stator_archive_lost_backups{job="stator", instance="good"}', values: 1x80 0x10}
       - {series: 'stator_replica_lag_entries{job="stator", instance="bad"}', values: 1001x90}
       - {series: 'stator_replica_lag_entries{job="stator", instance="good"}', values: 1000x90}
       - {series: 'stator_log_entries_kept{job="stator", instance="bad"}', values: 0+500x90}
@@ -65,6 +67,7 @@ tests:
           - {labels: '{alertname="StatorDown", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorOverloaded", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorArchiveGap", instance="bad"}', value: 1}
+          - {labels: '{alertname="StatorBackupsLost", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorReplicaLags", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorLogGrows", instance="bad"}', value: 1}
           - {labels: '{alertname="StatorGroupsUnsteady", instance="bad"}', value: 1}

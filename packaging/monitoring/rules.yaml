@@ -33,6 +33,13 @@ groups:
         annotations:
           summary: The archive has a new gap, or a spool has lost changes.
           page: docs/operate/archive.md#gaps-and-findings
+      # Unlike the nodes' alarm, this goes on while all nodes restart.
+      - alert: StatorBackupsLost
+        expr: last_over_time(stator_archive_lost_backups[1h]) > 0 or last_over_time(stator_archive_lost_windows[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Backups or restorable moments are lost.
+          page: docs/operate/lost-backups.md
       - alert: StatorReplicaLags
         expr: stator_replica_lag_entries > 1000
         for: 5m

@@ -33,14 +33,40 @@ const FINDING_COLUMNS = [
   { title: 'Detail', kind: 'text', cell: (each) => visible(each.Detail, 1000) },
 ];
 
+const LOSS_KINDS = { BACKUP: 'Lost backup', WINDOW: 'Lost moments', SHORT_BACKUP: 'Short backup' };
+
+/** @type {Column<Archive['Losses'][number]>[]} */
+const LOSS_COLUMNS = [
+  { title: 'Kind', cell: ({ Kind }) => badge(LOSS_KINDS[Kind], Kind === 'SHORT_BACKUP' ? 'warn' : 'bad') },
+  { title: 'Account', cell: (each) => each.Account },
+  { title: 'Detail', kind: 'text', cell: (each) => visible(each.Detail, 1000) },
+];
+
+const NO_ARCHIVE = "The cluster has no archive: nothing can be backed up or restored. Set the key 'archive'.";
+
+/** @param {Archive} archive */
+export function archiveWarnings({ State, LostBackups, LostWindows }) {
+  const lost = `Lost: ${counted(LostBackups, 'backup')}, and moments of ${counted(LostWindows, 'table')}.`;
+  return [
+    State === 'NONE' && notice(NO_ARCHIVE, 'warn'),
+    LostBackups + LostWindows > 0 && notice(`${lost} Repair the archive, or run 'stator admin accept-loss'.`, 'bad'),
+  ];
+}
+
 export default function ArchivePage() {
   const archive = useAnswer('DescribeArchive', {}, 2 * REFRESH_MILLIS);
   return html`${heading('Archive', archive.value?.Location ?? 'Holds what backups and restores need.')}
   ${shown(archive, (answer) => {
     const lags = answer.Tables.flatMap((each) => each.LagSeconds ?? []);
+    const losses = [
+      archiveWarnings(answer),
+      answer.Losses.length > 0 &&
+        card('Losses', listing({ columns: LOSS_COLUMNS, rows: answer.Losses, whenEmpty: '' })),
+    ];
     return answer.State === 'NONE'
-      ? notice("The cluster has no archive. The key 'archive' of the configuration names one.")
+      ? losses
       : [
+          losses,
           answer.Error && notice(visible(answer.Error, 1000), 'bad'),
           html`<div class="figures">
             ${figure('State', words(answer.State), answer.Published && `Published ${time(answer.Published)}`)}

@@ -4,7 +4,8 @@ import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
 import { card, choice, failure, figure, heading, notice, outOfDate, shown } from '../ui/parts.js';
 import { ALARM_COLUMNS } from './alarms.js';
-import { useAnswer, useNodes } from './calls.js';
+import { archiveWarnings } from './archive.js';
+import { REFRESH_MILLIS, useAnswer, useNodes } from './calls.js';
 import { lackingReplicas } from './nodes.js';
 import { gaps, SPANS, together, trafficPlots, useAvailability } from './traffic.js';
 
@@ -57,6 +58,7 @@ export default function Overview() {
   const [seconds, setSeconds] = useState(SPANS[0][0]);
   const nodes = useNodes();
   const alarms = useAnswer('ListAlarms');
+  const archive = useAnswer('DescribeArchive', {}, 6 * REFRESH_MILLIS);
   const traffic = useAvailability(seconds, { Subjects: 0 });
   const firing = alarms.value?.Alarms ?? [];
   const error = nodes.error ?? alarms.error;
@@ -68,6 +70,7 @@ export default function Overview() {
       ${nodes.value && !error ? nodesFigure(nodes.value.Nodes) : figure('Nodes', error ? '–' : '…')}
       ${traffic.value && trafficFigures(traffic.value)}
     </div>
+    ${archive.value && archiveWarnings(archive.value)}
     ${firing.length > 0 && card('Alarms', listing({ columns: ALARM_COLUMNS, rows: firing, whenEmpty: '' }))}
     ${silentSeconds >= 1 && notice(html`No router answered for ${duration(silentSeconds)} of this time. <a href="#/availability">Availability</a> says when.`, 'warn')}
     ${traffic.error === undefined ? shown(traffic, plots) : traffic.value && [outOfDate(), plots(traffic.value)]}

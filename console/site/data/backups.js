@@ -3,7 +3,7 @@ import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { call } from '../api/client.js';
 import { dialog } from '../ui/dialog.js';
-import { bytes, time, words } from '../ui/format.js';
+import { bytes, time, visible, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
@@ -81,7 +81,14 @@ export function BackupList({ table }) {
   const columns = [
     { title: 'Name', cell: (backup) => html`<span class="value">${backup.BackupName}</span>` },
     { title: 'Table', cell: (backup) => html`<span class="value">${backup.TableName}</span>` },
-    { title: 'Status', cell: (backup) => status(backup.BackupStatus) },
+    {
+      title: 'Status',
+      kind: 'text',
+      cell: ({ BackupStatus, StatorWarning }) => [
+        status(BackupStatus),
+        StatorWarning && html`<div>Warning: ${visible(StatorWarning, 1000)}</div>`,
+      ],
+    },
     { title: 'Made by', cell: (backup) => words(backup.BackupType) },
     { title: 'Created', cell: (backup) => time(backup.BackupCreationDateTime) },
     { title: 'Size', kind: 'number', cell: (backup) => bytes(backup.BackupSizeBytes) },

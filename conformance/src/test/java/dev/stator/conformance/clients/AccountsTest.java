@@ -241,6 +241,7 @@ class AccountsTest {
                     ReplaceNode    | {"NodeName":"x"}              | no node 'x'
                     RestoreCluster | {"From":"s3://x"}             | neither a directory nor
                     ListJobs       | {}                            | "Jobs":[
+                    AcceptLoss     | {"Id":"x"}                    | is not lost
                     CancelJob      | {"Job":987}                   | no job 987
                     RestoreArchivedTable | {"TableName":"abc","TargetTableName":"def","RestoreDateTime":1} | not found: abc
                     """)

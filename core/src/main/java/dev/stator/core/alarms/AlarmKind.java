@@ -23,6 +23,7 @@ public enum AlarmKind {
     ARCHIVE_BEHIND("ArchiveBehind", Severity.WARNING, 0),
     ARCHIVE_FAILS("ArchiveFails", Severity.WARNING, 60),
     ARCHIVE_FINDING("ArchiveFinding", Severity.CRITICAL, 0),
+    BACKUPS_LOST("BackupsLost", Severity.CRITICAL, 0),
     DISK_LOW("DiskLow", Severity.WARNING, 60),
     DISK_FULL("DiskFull", Severity.CRITICAL, 0),
     CERTIFICATE_EXPIRES("CertificateExpires", Severity.WARNING, 0),

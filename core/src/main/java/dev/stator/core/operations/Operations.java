@@ -1,5 +1,6 @@
 package dev.stator.core.operations;
 
+import dev.stator.core.operations.api.AcceptLossRequest;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.BackupRequest;
 import dev.stator.core.operations.api.BatchExecuteStatementRequest;
@@ -66,6 +67,7 @@ import dev.stator.core.operations.api.UpdateContributorInsightsRequest;
 import dev.stator.core.operations.api.UpdateItemRequest;
 import dev.stator.core.operations.api.UpdateTableRequest;
 import dev.stator.core.operations.api.UpdateTimeToLiveRequest;
+import dev.stator.core.operations.backups.ArchiveOperations;
 import dev.stator.core.operations.backups.BackupOperations;
 import dev.stator.core.operations.backups.ContinuousBackups;
 import dev.stator.core.operations.backups.JobOperations;
@@ -154,7 +156,8 @@ public final class Operations {
             case ListGroupsRequest list -> NodeOperations.list(list, context);
             case ConfigureThrottlingRequest configure ->
                     ConfigureThrottlingOperation.start(configure, context);
-            case DescribeArchiveRequest describe -> NodeOperations.describe(describe, context);
+            case DescribeArchiveRequest(var checks) -> ArchiveOperations.describe(checks, context);
+            case AcceptLossRequest(var id) -> ArchiveOperations.accept(id, context);
             case DescribeAvailabilityRequest asked -> WatchOperations.describe(asked, context);
             case ListAlarmsRequest _ -> WatchOperations.listAlarms(context);
             case ListEventsRequest _ -> NodeOperations.listEvents(context);

@@ -284,6 +284,7 @@ final class AdminCodec {
             case AdminResponse.ClusterPlan plan -> ClusterRestoreCodec.write(writer, plan);
             case AdminResponse.Transfers transfers -> TransferCodec.write(writer, transfers);
             case AdminResponse.Backups backups -> BackupCodec.write(writer, backups);
+            case AdminResponse.Losses(var listing) -> BackupCodec.write(writer, listing);
             case AdminResponse.Jobs jobs -> RecoveryCodec.write(writer, jobs);
             case AdminResponse.InsightsList list -> ConsumptionCodec.write(writer, list);
             case AdminResponse.ThrottlingInForce told -> ThrottlingCodec.write(writer, told);
@@ -356,6 +357,7 @@ final class AdminCodec {
             case ClusterRestoreCodec.RESPONSE -> ClusterRestoreCodec.readResponse(reader);
             case TransferCodec.TRANSFERS -> TransferCodec.readTransfers(reader);
             case BackupCodec.BACKUPS -> BackupCodec.readBackups(reader);
+            case BackupCodec.LOSSES -> new AdminResponse.Losses(BackupCodec.readLosses(reader));
             case RecoveryCodec.JOBS -> RecoveryCodec.readJobs(reader);
             case ConsumptionCodec.INSIGHTS -> ConsumptionCodec.readInsights(reader);
             case ThrottlingCodec.ADMIN_KIND -> ThrottlingCodec.readResponse(reader);

@@ -262,6 +262,15 @@ public sealed interface AdminMessage extends Message {
         /** Its answer is the new table, unless the backup is missing. */
         record RestoreBackup(Backup.Key key, TableDescriptor target) implements AboutBackups {}
 
+        /** Asks what is lost, in all accounts. */
+        record ListLosses(int limit) implements AboutBackups, ReadOnly {}
+
+        /**
+         * Gives up what has this {@link LossListing.Loss#id}. Its answer counts the losses that
+         * remain.
+         */
+        record AcceptLoss(String id) implements AboutBackups {}
+
         /** A request about jobs. Its answer lists them. */
         sealed interface AboutJobs extends AdminRequest {}
 
@@ -578,6 +587,8 @@ public sealed interface AdminMessage extends Message {
         }
 
         record Archive(ArchiveListing archive) implements AdminResponse {}
+
+        record Losses(LossListing listing) implements AdminResponse {}
 
         /** The node belongs to the cluster, which has these. */
         record NodeAdded(NodeList nodes) implements OfNodes {}

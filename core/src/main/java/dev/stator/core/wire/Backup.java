@@ -3,6 +3,7 @@ package dev.stator.core.wire;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSchema;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param id the last part of its ARN. Identifiers sort by the time of creation
  * @param table as it was at the call, without partitions and tags
  * @param contents what was last counted in the table
+ * @param createdMillis when it was asked for, or its table was deleted
  */
 public record Backup(
         String id,
@@ -49,6 +51,17 @@ public record Backup(
     /** It will never be available. The record stays for a while, to tell the reason. */
     public record Failed(String reason) implements State {}
 
+    /**
+     * The archive did not give all its items at the last check. It keeps its pin, and is available
+     * again once they read well.
+     *
+     * @param moment empty if the archive has no moment of a deleted table
+     */
+    public record Lost(Optional<TableMoment> moment, String cause) implements State {}
+
+    /** An operator has accepted its loss. The record stays for a while, to tell its owner. */
+    public record GivenUp(String cause, long sinceMillis) implements State {}
+
     /** The parts of a backup's ARN. */
     public record Key(String accountId, String tableName, String id) implements Comparable<Key> {
         private static final Comparator<Key> ORDER =
@@ -80,7 +93,8 @@ public record Backup(
         return switch (state) {
             case Creating creating -> creating.moment();
             case Available available -> Optional.of(available.moment());
-            case Failed _ -> Optional.empty();
+            case Lost lost -> lost.moment();
+            case Failed _, GivenUp _ -> Optional.empty();
         };
     }
 
@@ -92,10 +106,51 @@ public record Backup(
         return state instanceof Failed;
     }
 
+    public boolean isAvailable() {
+        return state instanceof Available;
+    }
+
+    public boolean isLost() {
+        return state instanceof Lost;
+    }
+
+    /** Returns whether only the record is left. */
+    public boolean isGone() {
+        return state instanceof Failed || state instanceof GivenUp;
+    }
+
+    /** Returns whether it is a system backup that may lack the last writes of its table. */
+    public boolean isShort() {
+        return reachedMillis() < createdMillis;
+    }
+
+    /** Returns the time up to which it has all writes. Clients see that as its time of creation. */
+    public long reachedMillis() {
+        return moment().filter(_ -> type == Type.SYSTEM)
+                .map(known ->
+                        Math.min(createdMillis, TimeUnit.MICROSECONDS.toMillis(known.atMicros())))
+                .orElse(createdMillis);
+    }
+
+    /** Returns what a short backup lacks, for people. */
+    public Optional<String> shortfall() {
+        return isShort()
+                ? Optional.of(
+                        "it is short, and may lack the writes between %s and the table's deletion at %s"
+                                .formatted(
+                                        Instant.ofEpochMilli(reachedMillis()),
+                                        Instant.ofEpochMilli(createdMillis)))
+                : Optional.empty();
+    }
+
     public OptionalLong expiryMillis() {
         return type == Type.SYSTEM
                 ? OptionalLong.of(createdMillis + SYSTEM_KEPT_MILLIS)
                 : OptionalLong.empty();
+    }
+
+    public Backup createdAt(long millis) {
+        return new Backup(id, name, type, table, contents, millis, state);
     }
 
     public Backup in(State next) {

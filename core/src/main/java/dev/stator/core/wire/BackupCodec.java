@@ -18,19 +18,30 @@ import java.util.Optional;
 public final class BackupCodec {
     static final int REQUEST = 100;
     static final int BACKUPS = 100;
+    static final int LOSSES = 101;
 
     private static final int CREATE = 1;
     private static final int DESCRIBE = 2;
     private static final int LIST = 3;
     private static final int DELETE = 4;
     private static final int RESTORE = 5;
+    private static final int LIST_LOSSES = 6;
+    private static final int ACCEPT_LOSS = 7;
 
     private static final int CREATING = 1;
     private static final int AVAILABLE = 2;
     private static final int FAILED = 3;
+    private static final int LOST = 4;
+    private static final int GIVEN_UP = 5;
 
     private static final EnumCode<Backup.Type> TYPES =
             EnumCode.of(List.of(Backup.Type.USER, Backup.Type.SYSTEM));
+    private static final EnumCode<LossListing.Kind> KINDS =
+            EnumCode.of(
+                    List.of(
+                            LossListing.Kind.BACKUP,
+                            LossListing.Kind.WINDOW,
+                            LossListing.Kind.SHORT_BACKUP));
 
     private BackupCodec() {}
 
@@ -66,6 +77,14 @@ public final class BackupCodec {
                 writeKey(writer, key);
                 Fields.writeTable(writer, target);
             }
+            case AdminRequest.ListLosses(int limit) -> {
+                writer.writeByte(LIST_LOSSES);
+                writer.writeZigzag(limit);
+            }
+            case AdminRequest.AcceptLoss(String id) -> {
+                writer.writeByte(ACCEPT_LOSS);
+                writer.writeString(id);
+            }
         }
     }
 
@@ -89,6 +108,8 @@ public final class BackupCodec {
             case DELETE -> new AdminRequest.DeleteBackup(readKey(reader));
             case RESTORE ->
                     new AdminRequest.RestoreBackup(readKey(reader), Fields.readTable(reader));
+            case LIST_LOSSES -> new AdminRequest.ListLosses(reader.readZigzag32());
+            case ACCEPT_LOSS -> new AdminRequest.AcceptLoss(reader.readString());
             default -> throw Fields.unknown("kind of request about backups", kind);
         };
     }
@@ -102,6 +123,37 @@ public final class BackupCodec {
     static AdminResponse readBackups(BinaryReader reader) {
         return new AdminResponse.Backups(
                 Fields.readList(reader, 1, BackupCodec::readBackup), reader.readBoolean());
+    }
+
+    static void write(BinaryWriter writer, LossListing listing) {
+        writer.writeByte(LOSSES);
+        writer.writeVarint(listing.backups());
+        writer.writeVarint(listing.windows());
+        writer.writeVarint(listing.shortBackups());
+        writer.writeBoolean(listing.isComplete());
+        Fields.writeList(writer, listing.losses(), BackupCodec::writeLoss);
+    }
+
+    private static void writeLoss(BinaryWriter writer, LossListing.Loss loss) {
+        KINDS.write(writer, loss.kind());
+        writer.writeString(loss.id());
+        writer.writeString(loss.accountId());
+        writer.writeString(loss.tableName());
+        writer.writeString(loss.detail());
+    }
+
+    static LossListing readLosses(BinaryReader reader) {
+        return new LossListing(
+                reader.readVarint(),
+                reader.readVarint(),
+                reader.readVarint(),
+                reader.readBoolean(),
+                Fields.readList(reader, 5, BackupCodec::readLoss));
+    }
+
+    private static LossListing.Loss readLoss(BinaryReader in) {
+        return new LossListing.Loss(
+                KINDS.read(in), in.readString(), in.readString(), in.readString(), in.readString());
     }
 
     public static void writeBackup(BinaryWriter writer, Backup backup) {
@@ -124,6 +176,16 @@ public final class BackupCodec {
                 writer.writeByte(FAILED);
                 writer.writeString(reason);
             }
+            case Backup.Lost(Optional<TableMoment> moment, String cause) -> {
+                writer.writeByte(LOST);
+                Fields.writeOptional(writer, moment, BackupCodec::writeMoment);
+                writer.writeString(cause);
+            }
+            case Backup.GivenUp(String cause, long sinceMillis) -> {
+                writer.writeByte(GIVEN_UP);
+                writer.writeString(cause);
+                writer.writeZigzag(sinceMillis);
+            }
         }
     }
 
@@ -145,6 +207,11 @@ public final class BackupCodec {
                     new Backup.Creating(Fields.readOptional(reader, BackupCodec::readMoment));
             case AVAILABLE -> new Backup.Available(readMoment(reader));
             case FAILED -> new Backup.Failed(reader.readString());
+            case LOST ->
+                    new Backup.Lost(
+                            Fields.readOptional(reader, BackupCodec::readMoment),
+                            reader.readString());
+            case GIVEN_UP -> new Backup.GivenUp(reader.readString(), reader.readZigzag());
             default -> throw Fields.unknown("state of a backup", kind);
         };
     }

@@ -25,8 +25,8 @@ public record BackupQuery(
         return !backup.hasFailed()
                 && types.contains(backup.type())
                 && tableName.map(backup.table().name()::equals).orElse(true)
-                && fromMillis <= backup.createdMillis()
-                && backup.createdMillis() < beforeMillis
+                && fromMillis <= backup.reachedMillis()
+                && backup.reachedMillis() < beforeMillis
                 && startAfter.map(key -> key.compareTo(backup.key()) < 0).orElse(true);
     }
 }

@@ -110,6 +110,9 @@ public final class FeatureLevel {
     /** Tables have point-in-time recovery and backups, and jobs restore them. */
     public static final int RESTORES = 9;
 
+    /** The record of a backup says that it is lost, and operators can accept losses. */
+    public static final int LOSSES = 10;
+
     /** Requests can be throttled, and the system group stores the setting for it. */
     public static final int THROTTLING = 9;
 
@@ -234,6 +237,13 @@ public final class FeatureLevel {
                     new AdminResponse.Failed(NO_STREAM_RESOURCES_YET);
             case AdminRequest.ToEachNode _, AdminRequest.NoteEvent _ -> NO_HEALTH_YET;
             case AdminRequest.DescribeArchive _ -> new AdminResponse.Failed(NO_ARCHIVE_YET);
+            case AdminRequest.ListLosses _ -> new AdminResponse.Losses(LossListing.NONE);
+            case AdminRequest.AcceptLoss _ ->
+                    new AdminResponse.Failed(
+                            new ApiError.Validation(
+                                    "Accepting a loss needs feature level "
+                                            + LOSSES
+                                            + ": finish the upgrade"));
             case AdminRequest.ListBackups _,
                     AdminRequest.DescribeBackup _,
                     AdminRequest.DeleteBackup _ ->

@@ -33,8 +33,8 @@ import dev.stator.replication.NodeMessage;
  * <p>The switches name records only, and have no default: a new kind does not compile until it has
  * a level. A new form of an old kind needs a condition of its own.
  *
- * <p>Log entries, tables and members inside a message are not examined. They hold something of a
- * level only once that level is in force, and then every node reads it.
+ * <p>Log entries, tables, backups and members inside a message are not examined. They hold
+ * something of a level only once that level is in force, and then every node reads it.
  */
 final class MessageLevels {
     private MessageLevels() {}
@@ -242,7 +242,11 @@ final class MessageLevels {
                     AdminRequest.ListJobs _,
                     AdminRequest.StartTransfer _,
                     AdminRequest.ListTransfers _,
-                    AdminRequest.AboutBackups _,
+                    AdminRequest.CreateBackup _,
+                    AdminRequest.DescribeBackup _,
+                    AdminRequest.ListBackups _,
+                    AdminRequest.DeleteBackup _,
+                    AdminRequest.RestoreBackup _,
                     AdminRequest.CancelJob _ ->
                     FeatureLevel.RESTORES;
             case AdminRequest.DescribeThrottling _, AdminRequest.ChangeThrottling _ ->
@@ -261,6 +265,7 @@ final class MessageLevels {
                     AdminRequest.DescribeReplicas _,
                     AdminRequest.NoteEvent _ ->
                     HEALTH;
+            case AdminRequest.ListLosses _, AdminRequest.AcceptLoss _ -> FeatureLevel.LOSSES;
             case AdminRequest.DescribeArchive _ -> FeatureLevel.ARCHIVE;
             case AdminRequest.DescribeHistory _, AdminRequest.ListAlarms _ -> FeatureLevel.WATCH;
             case AdminRequest.DescribeScrubs _ -> FeatureLevel.SCRUB;
@@ -304,6 +309,7 @@ final class MessageLevels {
                     FeatureLevel.RESTORES;
             case AdminResponse.ThrottlingInForce _ -> FeatureLevel.THROTTLING;
             case AdminResponse.Transfers _, AdminResponse.Backups _ -> FeatureLevel.RESTORES;
+            case AdminResponse.Losses _ -> FeatureLevel.LOSSES;
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;

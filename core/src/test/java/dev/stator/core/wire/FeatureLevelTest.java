@@ -44,7 +44,8 @@ class FeatureLevelTest {
                             + " AskTokens GrantTokens"
                             + " OverCap InsightsSetting ListInsights InsightsList DescribeConsumption AdminResponse.Consumed"
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"
-                            + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy");
+                            + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy",
+                    "ListLosses AcceptLoss AdminResponse.Losses");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
@@ -52,7 +53,7 @@ class FeatureLevelTest {
             return FeatureLevel.DEADLINES;
         }
         if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
-            return FeatureLevel.HIGHEST;
+            return FeatureLevel.DEADLINES;
         }
         for (int level = FeatureLevel.HIGHEST; level > FeatureLevel.FIRST; level--) {
             for (String kind : KINDS.get(level - 2).split(" ", -1)) {

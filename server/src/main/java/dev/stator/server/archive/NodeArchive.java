@@ -5,11 +5,16 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
 import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.model.table.TableId;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Connects auto-admin to the spool and the archivist of its node. */
 public final class NodeArchive implements ArchivePort, AutoCloseable {
@@ -17,6 +22,7 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     private final Consumer<ArchiveOrders> orders;
     private final Supplier<ArchiveReport> reports;
     private final ArchivistRunner archivist;
+    private volatile List<ArchiveAssignment.Table> tables = List.of();
 
     /**
      * @param orders passes orders to the node's spool
@@ -62,6 +68,7 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
 
     @Override
     public void assign(ArchiveAssignment assignment) {
+        tables = assignment.tables();
         archivist.assign(assignment);
     }
 
@@ -73,6 +80,20 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     @Override
     public Optional<ArchiveStatus> status() {
         return archivist.status();
+    }
+
+    /**
+     * Returns the end of the window that is furthest behind. That of a deleted table does not
+     * count, since it cannot grow.
+     */
+    public OptionalLong slowestMicros() {
+        Set<TableId> live =
+                tables.stream().map(ArchiveAssignment.Table::id).collect(Collectors.toSet());
+        return status().stream()
+                .flatMap(status -> status.windows().stream())
+                .filter(window -> live.contains(window.table()))
+                .mapToLong(ArchiveStatus.Window::latestMicros)
+                .min();
     }
 
     @Override

@@ -73,7 +73,13 @@ final class Announcement {
                         ? "  try       " + tryIt(config.access(), url)
                         : "  probe     " + url + "/ready");
         lines.add("Ctrl-C stops it.");
-        return withMetrics(server, lines.toArray(String[]::new));
+        List<String> all = withMetrics(server, lines.toArray(String[]::new));
+        if (self.roles().has(NodeRole.STORAGE) && config.archive().location().isEmpty()) {
+            all.add(
+                    all.size() - 1,
+                    "  WARNING   no archive: nothing can be backed up or restored. Set the key 'archive' on all nodes");
+        }
+        return all;
     }
 
     /** The lines, and before the last two where metrics are, if they are anywhere. */

@@ -196,7 +196,7 @@ final class NodeCommand implements Callable<Integer> {
                         .withArchive(archive.over(read.archive()).checkedForNode());
         return ServerRun.run(
                         () -> launcher.start(given),
-                        server -> Announcement.node(read, server).forEach(console.out()::println),
+                        server -> Announcement.node(given, server).forEach(console.out()::println),
                         console)
                 .number();
     }

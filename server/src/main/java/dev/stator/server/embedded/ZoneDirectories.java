@@ -325,7 +325,7 @@ final class ZoneDirectories {
         List<String> all = new ArrayList<>(warningsOfLost());
         for (String zone : unfilled) {
             all.add(
-                    "zone %s was empty and gets its data from the other two. Neither may be lost before 'stator admin health' says healthy."
+                    "zone %s was empty and gets its data from the other two. Neither may be lost before 'stator admin health --replicas' says healthy."
                             .formatted(zone));
         }
         return all;

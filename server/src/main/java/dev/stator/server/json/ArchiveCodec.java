@@ -1,16 +1,21 @@
 package dev.stator.server.json;
 
+import dev.stator.core.operations.api.AcceptLossRequest;
 import dev.stator.core.operations.api.ArchiveResponse;
 import dev.stator.core.operations.api.DescribeArchiveRequest;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.LossListing;
+import dev.stator.model.error.ApiException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeArchive. */
+/** DescribeArchive and AcceptLoss. */
 final class ArchiveCodec {
+    private static final int ID_LENGTH_MAX = 1_024;
+
     private ArchiveCodec() {}
 
     static DescribeArchiveRequest read(RequestReader in) {
@@ -26,6 +31,25 @@ final class ArchiveCodec {
         }
         in.endRequest();
         return new DescribeArchiveRequest(checksObjects);
+    }
+
+    static AcceptLossRequest readAccept(RequestReader in) {
+        String id = "";
+        in.beginRequest();
+        String member;
+        while ((member = in.nextMember()) != null) {
+            if (member.equals("Id")) {
+                id = in.string();
+            } else {
+                in.skip();
+            }
+        }
+        in.endRequest();
+        if (id.isEmpty() || id.length() > ID_LENGTH_MAX) {
+            throw ApiException.validation(
+                    "Id must name a loss that 'stator admin accept-loss' lists");
+        }
+        return new AcceptLossRequest(id);
     }
 
     static void write(ArchiveResponse response, JsonGenerator out) {
@@ -49,6 +73,24 @@ final class ArchiveCodec {
         out.writeEndArray();
         out.writeArrayPropertyStart("Findings");
         archive.status().ifPresent(status -> status.findings().forEach(each -> write(each, out)));
+        out.writeEndArray();
+        write(response.losses(), out);
+    }
+
+    private static void write(LossListing listing, JsonGenerator out) {
+        out.writeNumberProperty("LostBackups", listing.backups());
+        out.writeNumberProperty("LostWindows", listing.windows());
+        out.writeNumberProperty("ShortBackups", listing.shortBackups());
+        out.writeArrayPropertyStart("Losses");
+        for (LossListing.Loss loss : listing.losses()) {
+            out.writeStartObject();
+            out.writeStringProperty("Kind", loss.kind().name());
+            out.writeStringProperty("Id", loss.id());
+            writeText("Account", loss.accountId(), out);
+            writeText("Table", loss.tableName(), out);
+            out.writeStringProperty("Detail", loss.detail());
+            out.writeEndObject();
+        }
         out.writeEndArray();
     }
 

@@ -192,12 +192,21 @@ final class BackupsCodec {
     private static void writeBackup(BackupResponse response, JsonGenerator out) {
         Backup backup = response.backup();
         out.writeStringProperty("BackupArn", response.arn());
-        StringsWriter.writeTime("BackupCreationDateTime", backup.createdMillis(), out);
+        StringsWriter.writeTime("BackupCreationDateTime", backup.reachedMillis(), out);
         StringsWriter.writeTime("BackupExpiryDateTime", backup.expiryMillis(), out);
         out.writeStringProperty("BackupName", backup.name());
         out.writeNumberProperty("BackupSizeBytes", backup.contents().sizeBytes());
         out.writeStringProperty("BackupStatus", response.status().name());
         out.writeStringProperty("BackupType", backup.type().name());
+        Optional<String> warning =
+                switch (backup.state()) {
+                    case Backup.Lost lost -> Optional.of("it is lost: " + lost.cause());
+                    case Backup.GivenUp given ->
+                            Optional.of("an operator has accepted its loss: " + given.cause());
+                    case Backup.Creating _, Backup.Available _, Backup.Failed _ ->
+                            backup.shortfall();
+                };
+        StringsWriter.writeOptional("StatorWarning", warning, out);
     }
 
     private static void writeTable(TableDescription table, JsonGenerator out) {

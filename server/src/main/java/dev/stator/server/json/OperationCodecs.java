@@ -265,6 +265,11 @@ final class OperationCodecs {
                 RestoreClusterResponse.class,
                 ClusterRestoreCodec::write);
         add(Operation.LIST_JOBS, JobsCodec::readList, JobsResponse.class, JobsCodec::write);
+        add(
+                Operation.ACCEPT_LOSS,
+                ArchiveCodec::readAccept,
+                ArchiveResponse.class,
+                ArchiveCodec::write);
         add(Operation.CANCEL_JOB, JobsCodec::readCancel, JobsResponse.class, JobsCodec::write);
     }
 

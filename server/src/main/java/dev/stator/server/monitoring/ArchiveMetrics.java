@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -32,16 +33,27 @@ public final class ArchiveMetrics {
             MetricSnapshots.Builder all, List<NodeRuntime> nodes, CountingObjectStore store) {
         Map<Labels, Spool> spools = new LinkedHashMap<>();
         Map<Labels, ArchiveStatus> archivists = new LinkedHashMap<>();
+        Map<Labels, OptionalLong> slowest = new LinkedHashMap<>();
         for (NodeRuntime node : nodes) {
             Labels labels = Labels.of("node", node.name());
             node.archive()
                     .filter(_ -> node.isRunning())
                     .ifPresent(archive -> {
                         spools.put(labels, archive.report().spool());
-                        archive.status().ifPresent(status -> archivists.put(labels, status));
+                        archive.status()
+                                .ifPresent(status -> {
+                                    archivists.put(labels, status);
+                                    slowest.put(labels, archive.slowestMicros());
+                                });
                     });
         }
         addSpools(all, spools);
+        all.metricSnapshot(
+                gaugeOf(
+                        "stator_archive_lag_seconds",
+                        "The age of the latest restorable time of the table that is furthest behind.",
+                        slowest,
+                        ArchiveMetrics::lagSeconds));
         addArchivists(all, archivists);
         addRequests(all, store);
         Map<Labels, String> errors = new LinkedHashMap<>();
@@ -79,12 +91,7 @@ public final class ArchiveMetrics {
 
     private static void addArchivists(
             MetricSnapshots.Builder all, Map<Labels, ArchiveStatus> archivists) {
-        all.metricSnapshot(
-                gaugeOf(
-                        "stator_archive_lag_seconds",
-                        "The age of the latest restorable time of the table that is furthest behind.",
-                        archivists,
-                        ArchiveMetrics::lagSeconds));
+
         all.metricSnapshot(
                 gaugeOf(
                         "stator_archive_stored_bytes",
@@ -113,13 +120,11 @@ public final class ArchiveMetrics {
     }
 
     /** Is not a number while the archivist cannot read the manifest. */
-    private static double lagSeconds(ArchiveStatus status) {
+    private static double lagSeconds(OptionalLong latestMicros) {
         double nowSeconds = System.currentTimeMillis() / MILLIS_PER_SECOND;
-        return status.windows().stream()
-                .mapToDouble(window ->
-                        Math.max(0, nowSeconds - window.latestMicros() / MICROS_PER_SECOND))
-                .max()
-                .orElse(Double.NaN);
+        return latestMicros.isEmpty()
+                ? Double.NaN
+                : Math.max(0, nowSeconds - latestMicros.getAsLong() / MICROS_PER_SECOND);
     }
 
     private static void addRequests(MetricSnapshots.Builder all, CountingObjectStore store) {

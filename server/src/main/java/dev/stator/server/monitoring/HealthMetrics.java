@@ -15,6 +15,7 @@ final class HealthMetrics {
     private HealthMetrics() {}
 
     static void addTo(MetricSnapshots.Builder all, List<NodeStatus> nodes, HealthWatch watch) {
+        watch.losses().addTo(all, nodes);
         Hearing hearing = watch.hearing();
         all.metricSnapshot(
                 perNode(

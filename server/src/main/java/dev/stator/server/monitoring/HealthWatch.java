@@ -1,6 +1,7 @@
 package dev.stator.server.monitoring;
 
 import dev.stator.core.alarms.Condition;
+import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.node.ReplicaStatus;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -27,8 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out what the nodes of this process cannot see from their replicas: whether there is a
- * quorum, and which replicas they lack. It reports to the alarms and the metrics, and adds outages
- * to the cluster's events. It runs on a virtual thread of its own, which waits for each answer.
+ * quorum, which replicas they lack, and whether backups are lost. It reports to the alarms and the
+ * metrics, and adds outages to the cluster's events. It runs on a virtual thread of its own, which
+ * waits for each answer.
  */
 public final class HealthWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
@@ -56,6 +58,7 @@ public final class HealthWatch implements AutoCloseable {
     private final Hearing hearing;
     private final BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane;
     private final ExpectedReplicas expected = new ExpectedReplicas();
+    private final KnownLosses losses = new KnownLosses();
     private final QuorumLoss ofControlPlane = new QuorumLoss("the control plane");
     private final QuorumLoss ofPartitions = new QuorumLoss("all its partitions");
     private final Deque<String> unsent = new ConcurrentLinkedDeque<>();
@@ -93,9 +96,15 @@ public final class HealthWatch implements AutoCloseable {
         return expected;
     }
 
-    /** Returns the losses of a quorum that last. Any thread may call it. */
+    KnownLosses losses() {
+        return losses;
+    }
+
+    /** Returns the losses of a quorum that last, and of backups. Any thread may call it. */
     List<Condition> conditions() {
-        return ofControlPlane.condition().or(ofPartitions::condition).stream().toList();
+        return Stream.of(ofControlPlane.condition().or(ofPartitions::condition), losses.condition())
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns the names of the nodes that this process does not hear. */
@@ -121,13 +130,17 @@ public final class HealthWatch implements AutoCloseable {
 
     private void look(boolean isDue) {
         int unheard = hearing.names(false).size();
-        if (isDue || unheard > 0 || !hasQuorum) {
+        boolean probes = isDue || unheard > 0 || !hasQuorum;
+        if (probes) {
             probe();
         }
         if (!hasQuorum) {
             return;
         }
         checkPartitions(unheard);
+        if (probes || runsArchivist()) {
+            losses.take(ask(KnownLosses.QUESTION));
+        }
         if (!expected.isSettled()) {
             updateExpected();
         }
@@ -135,6 +148,11 @@ public final class HealthWatch implements AutoCloseable {
                 && !isUnavailable(ask(new AdminRequest.NoteEvent(unsent.getFirst())))) {
             unsent.removeFirst();
         }
+    }
+
+    private boolean runsArchivist() {
+        return nodes.stream()
+                .anyMatch(node -> node.archive().flatMap(ArchivePort::status).isPresent());
     }
 
     private void probe() {

@@ -1,7 +1,6 @@
 package dev.stator.server.node;
 
 import dev.stator.core.admission.Throttling;
-import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.wire.Address;
@@ -163,7 +162,7 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
                         UsageGauge.of(freeSpace, loops),
                         new OwnReplicas(
                                 plan.self(), shards, fileScrub, files::featureLevel, plan.meter()),
-                        archive());
+                        archive.map(port -> port));
         this.statusQuery = new StatusQuery(plan, shards, control, storage, hasReplacedDisk);
     }
 
@@ -194,8 +193,8 @@ public final class NodeRuntime implements AutoCloseable, ShardRunner.Node {
     }
 
     /** Returns the node's part in the archive. Any thread may ask it for its report and status. */
-    public Optional<ArchivePort> archive() {
-        return archive.map(port -> port);
+    public Optional<NodeArchive> archive() {
+        return archive;
     }
 
     private ShardSetup shardSetup(int index) {

@@ -132,6 +132,13 @@ public record AdminClient(WaitingClient client) {
     }
 
     public Health health() throws IOException, InterruptedException {
+        return health(true);
+    }
+
+    /**
+     * @param judgesArchive false to judge the replicas alone
+     */
+    public Health health(boolean judgesArchive) throws IOException, InterruptedException {
         try {
             Health health = Health.of(NodePage.of(ask("ListNodes", "{}")));
             Optional<String> after = Optional.of("0");
@@ -141,7 +148,9 @@ public record AdminClient(WaitingClient client) {
                 after = page.last();
             }
             addScrubs(health);
-            addArchive(health);
+            if (judgesArchive) {
+                addArchive(health);
+            }
             return health;
         } catch (NoQuorumException e) {
             return Health.withoutQuorum(NodePage.of(nodesAsHeard().orElse("{}")));

@@ -28,7 +28,7 @@ final class AdminCommand {
                 .footer(
                         "",
                         "Examples:",
-                        "  stator admin health --wait 600",
+                        "  stator admin health --replicas --wait 600",
                         "  stator admin nodes",
                         "  stator admin drain beta",
                         "",
@@ -50,6 +50,7 @@ final class AdminCommand {
                 new PartitionQuestions.Partitions(terminal).commandLine(),
                 new ScrubQuestion(terminal).commandLine(),
                 new ArchiveQuestions.Archive(terminal).commandLine(),
+                new AcceptLossQuestion(terminal).commandLine(),
                 new ThrottlingQuestion(terminal).commandLine(),
                 new HotQuestion(terminal).commandLine(),
                 new NodeQuestions.Events(terminal).commandLine(),

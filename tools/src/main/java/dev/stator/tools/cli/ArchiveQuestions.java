@@ -19,7 +19,7 @@ final class ArchiveQuestions {
             super(
                     terminal,
                     "archive",
-                    "Shows the archive: each table's window and gaps, each node's spool, and the findings.");
+                    "Shows the archive: each table's window and gaps, each node's spool, the findings, and what is lost.");
         }
 
         @Override

@@ -61,12 +61,20 @@ final class NodeQuestions {
                                 "Check again and again for so long, until the cluster is healthy.")
                         .build();
 
+        private final OptionSpec replicas =
+                OptionSpec.builder("--replicas")
+                        .type(boolean.class)
+                        .defaultValue("false")
+                        .description(
+                                "Judge the replicas alone, and not the archive and its backups.")
+                        .build();
+
         HealthCheck(Terminal terminal) {
             super(
                     terminal,
                     "health",
-                    "Exits with 0 where every partition has a leader and three whole replicas; else with 1, and tells what is wrong, the worst first.");
-            spec().addOption(wait);
+                    "Exits with 0 where every partition has a leader and three whole replicas, and the archive is sound; else with 1, and tells what is wrong, the worst first.");
+            spec().addOption(wait).addOption(replicas);
         }
 
         @Override
@@ -82,11 +90,11 @@ final class NodeQuestions {
         }
 
         /** Errors are waited out too: the asked node may be the one that is starting. */
-        private static Health await(AdminClient client, long deadlineNanos)
+        private Health await(AdminClient client, long deadlineNanos)
                 throws IOException, InterruptedException {
             while (true) {
                 try {
-                    Health health = client.health();
+                    Health health = client.health(!replicas.<Boolean>getValue());
                     if (health.isHealthy() || System.nanoTime() - deadlineNanos >= 0) {
                         return health;
                     }

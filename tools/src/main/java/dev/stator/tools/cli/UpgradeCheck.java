@@ -84,7 +84,7 @@ final class UpgradeCheck implements AutoCloseable {
     private Advice check() throws IOException, InterruptedException, NotYetException {
         List<String> notes = new ArrayList<>();
         Endpoint first = plan.targets().getFirst().tables();
-        requireHealth(first);
+        requireHealth(first, _ -> {});
         List<Json> nodes =
                 Json.parse(ask(first, client -> client.ask("ListNodes", "{}")))
                         .member("Nodes")
@@ -99,11 +99,11 @@ final class UpgradeCheck implements AutoCloseable {
             throw new NotYetException(List.of("the check was stopped"));
         }
         // The rounds took a while, and the verdict is about the present.
-        Health health = requireHealth(first);
+        Health health = requireHealth(first, notes::add);
         if (!health.isHealthy()) {
             // Below level 9 a node knows exactly how its own replicas are, and tells no other.
             for (CanaryPlan.Target target : plan.targets().subList(1, plan.targets().size())) {
-                requireHealth(target.tables());
+                requireHealth(target.tables(), _ -> {});
             }
         }
         notes.add(
@@ -123,9 +123,13 @@ final class UpgradeCheck implements AutoCloseable {
         return new Advice(Verdict.GO, List.of(), notes, reading);
     }
 
-    private Health requireHealth(Endpoint endpoint)
+    /**
+     * @param losses takes the lost backups and windows, which hold up no upgrade
+     */
+    private Health requireHealth(Endpoint endpoint, Consumer<String> losses)
             throws IOException, InterruptedException, NotYetException {
         Health health = ask(endpoint, AdminClient::health);
+        health.setLossesAside().forEach(losses);
         if (health.isUnhealthy()) {
             throw new NotYetException(health.problemLines());
         }

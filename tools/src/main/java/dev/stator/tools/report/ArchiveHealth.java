@@ -23,7 +23,7 @@ final class ArchiveHealth {
     }
 
     List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>(new LossTable(archive).problems());
         List<Json> open =
                 archive.member("Findings").list().stream()
                         .filter(finding -> ScrubbedGroup.isTrue(finding, "Open"))
@@ -62,6 +62,9 @@ final class ArchiveHealth {
 
     /** Returns the end of a healthy cluster's line. */
     String summary() {
+        if (isMissing()) {
+            return "; no archive: nothing can be backed up or restored";
+        }
         String summary = lagSeconds().isEmpty() ? "" : "; archive: " + lag();
         long gaps =
                 archive.member("Tables").list().stream()
@@ -70,6 +73,7 @@ final class ArchiveHealth {
         if (gaps > 0) {
             summary += "; gaps in the archive's windows: " + gaps;
         }
+        summary += new LossTable(archive).summary();
         if (text(archive, "EpochCause").isEmpty()) {
             return summary;
         }
@@ -77,6 +81,10 @@ final class ArchiveHealth {
         return began.plus(EPOCH_IS_NEWS).isBefore(Instant.parse(text(archive, "Now")))
                 ? summary
                 : summary + "; the archive began a new epoch at " + began;
+    }
+
+    boolean isMissing() {
+        return text(archive, "State").equals("NONE");
     }
 
     private String lag() {

@@ -19,13 +19,17 @@ public final class ArchiveTable {
 
     public static String of(String answer) {
         Json archive = Json.parse(answer);
-        return switch (text(archive, "State")) {
-            case "NONE" -> "no archive: the configuration lacks the key 'archive'";
-            case "UNUSED" ->
-                    "archive %s: unused until a table enables point-in-time recovery"
-                            .formatted(text(archive, "Location"));
-            default -> new ArchiveTable(archive).describe();
-        };
+        String state =
+                switch (text(archive, "State")) {
+                    case "NONE" -> "no archive: the configuration lacks the key 'archive'";
+                    case "UNUSED" ->
+                            "archive %s: unused until a table enables point-in-time recovery"
+                                    .formatted(text(archive, "Location"));
+                    default -> new ArchiveTable(archive).describe();
+                };
+        List<String> lines = new ArrayList<>(new LossTable(archive).lines());
+        lines.addAll(0, lines.isEmpty() ? List.of(state) : List.of(state, ""));
+        return String.join(System.lineSeparator(), lines);
     }
 
     private String describe() {

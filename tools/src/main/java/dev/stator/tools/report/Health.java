@@ -3,6 +3,7 @@ package dev.stator.tools.report;
 import dev.stator.tools.json.Json;
 import dev.stator.tools.report.Problem.Kind;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ import tools.jackson.core.json.JsonFactory;
 /**
  * Sums up the answers of ListNodes and ListGroups. A cluster is healthy where every partition has a
  * leader and three whole replicas that keep up with it; the system group counts as a partition. The
- * scrub must have no open finding, and must not be overdue. An archive must have no open finding,
- * and must keep up.
+ * scrub must have no open finding, and must not be overdue. An archive must have no loss and no
+ * open finding, and must keep up.
  */
 public final class Health {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -219,6 +220,22 @@ public final class Health {
         return status() == Status.UNHEALTHY;
     }
 
+    /**
+     * Takes lost backups and windows out of the verdict, with the findings that stay open for them.
+     * No wait ends those.
+     *
+     * @return the lines of these problems
+     */
+    public List<String> setLossesAside() {
+        List<Problem> aside = new ArrayList<>();
+        for (Kind kind : List.of(Kind.BACKUP_LOST, Kind.WINDOW_LOST, Kind.ARCHIVE_FINDING)) {
+            if (kind != Kind.ARCHIVE_FINDING || !aside.isEmpty()) {
+                Optional.ofNullable(problems.remove(new Cause(kind, ""))).ifPresent(aside::add);
+            }
+        }
+        return aside.stream().map(Problem::message).toList();
+    }
+
     /** Returns a line for each problem, the worst first. */
     public List<String> problemLines() {
         return problems.values().stream().map(Problem::message).toList();
@@ -261,6 +278,7 @@ public final class Health {
             archive.map(ArchiveHealth::lagSeconds)
                     .orElse(OptionalLong.empty())
                     .ifPresent(seconds -> out.writeNumberProperty("ArchiveLagSeconds", seconds));
+            archive.ifPresent(told -> out.writeBooleanProperty("HasArchive", !told.isMissing()));
             out.writeArrayPropertyStart("Problems");
             problems.values().forEach(problem -> problem.write(out));
             out.writeEndArray();

@@ -28,6 +28,8 @@ final class Problem {
         INCOMPLETE("node %s waits for items"),
         BEHIND("node %s is behind the leader"),
         ABSENT("node %s has no vote while a log replica stands in for it"),
+        BACKUP_LOST("backups are lost"),
+        WINDOW_LOST("restorable moments are lost"),
         ARCHIVE_FINDING("the archive has an open finding"),
         ARCHIVE_FULL("the archive is full"),
         ARCHIVIST_FAILS("the archivist fails"),

@@ -14,6 +14,8 @@ public final class ScrubTable {
     private final List<ScrubbedGroup> groups = new ArrayList<>();
     private List<Json> nodes = List.of();
     private Optional<ScrubbedArchive> archive = Optional.empty();
+    private LossTable losses = LossTable.of("{}");
+    private long lost;
     private boolean isOn;
 
     /** Adds a page, and returns the group behind which the next one begins. */
@@ -30,6 +32,8 @@ public final class ScrubTable {
     /** Adds the answer of DescribeArchive. */
     public void addArchive(String answer) {
         archive = ScrubbedArchive.of(answer);
+        losses = LossTable.of(answer);
+        lost = losses.count();
     }
 
     /**
@@ -41,6 +45,7 @@ public final class ScrubTable {
         nodes = List.of();
         Set<String> kept = groups.stream().map(ScrubbedGroup::id).collect(Collectors.toSet());
         archive = archive.map(all -> all.about(kept));
+        lost = losses.countOf(table);
         return !groups.isEmpty();
     }
 
@@ -61,6 +66,11 @@ public final class ScrubTable {
         return archive;
     }
 
+    /** Counts the lost backups and windows of the listed tables. */
+    long lost() {
+        return lost;
+    }
+
     public String forPeople() {
         List<String> lines = new ArrayList<>();
         lines.add(ROW.formatted("group", "table", "verified", "against"));
@@ -71,6 +81,7 @@ public final class ScrubTable {
         nodes.forEach(node ->
                 lines.add("files of %s: %s".formatted(node.member("Node").text(), files(node))));
         archive.ifPresent(told -> lines.addAll(told.forPeople()));
+        lines.addAll(losses.lines());
         if (!isOn) {
             lines.add("the scrub begins at feature level 9");
         }
@@ -102,6 +113,7 @@ public final class ScrubTable {
                         "Groups", new Json.Arr(groups.stream().map(ScrubbedGroup::json).toList())));
         members.add(new Json.Member("Nodes", new Json.Arr(nodes)));
         archive.ifPresent(told -> members.add(new Json.Member("Archive", told.asJson())));
+        members.add(new Json.Member("Losses", new Json.Raw(Long.toString(lost))));
         StringBuilder text = new StringBuilder();
         new Json.Obj(members).write(text);
         return text.toString();

@@ -130,7 +130,7 @@ public final class WantedScrub {
     }
 
     public Outcome outcome() {
-        if (withFindings() + damagedFiles() + objects.findings() > 0) {
+        if (withFindings() + damagedFiles() + objects.findings() + last.lost() > 0) {
             return Outcome.FINDINGS;
         }
         return notVerified() == 0 && isDone() && objects.isVerified()
@@ -163,7 +163,10 @@ public final class WantedScrub {
                                                             .formatted(objects.findings()),
                                             notVerified());
                 };
-        return last.forPeople() + System.lineSeparator() + verdict;
+        return last.forPeople()
+                + System.lineSeparator()
+                + verdict
+                + (last.lost() == 0 ? "" : "; lost backups and windows: " + last.lost());
     }
 
     public String asJson() {

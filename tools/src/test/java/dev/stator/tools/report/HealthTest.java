@@ -118,6 +118,36 @@ class HealthTest {
     }
 
     @Test
+    void aClusterWithoutAnArchiveIsHealthyAndToldSo() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        health.addArchive(json("{'State':'NONE'}"));
+        assertThat(health.forPeople()).startsWith("healthy").contains("no archive");
+    }
+
+    @Test
+    void aShortBackupIsNamedInTheHealthyLine() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        health.addArchive(
+                json("{'ShortBackups':1,'Losses':[{'Kind':'SHORT_BACKUP','Detail':'why'}]}"));
+        assertThat(health.forPeople()).startsWith("healthy").endsWith("short backups: why");
+    }
+
+    @Test
+    void lossesAreProblemsThatAnUpgradeSetsAside() {
+        Health health = health(group(2, "a", "OK", "OK", "OK"));
+        health.addArchive(json("{'Findings':[{'Open':true}]}"));
+        assertThat(health.setLossesAside()).isEmpty();
+
+        health.addArchive(
+                json(
+                        "{'LostBackups':3,'LostWindows':1,'Losses':[{'Kind':'BACKUP','Detail':'why'}]}"));
+        assertThat(health.forPeople())
+                .contains("unhealthy", "backups are lost: why; and 2 more", "moments are lost: 1");
+        assertThat(health.setLossesAside()).hasSize(3);
+        assertThat(health.isHealthy()).isTrue();
+    }
+
+    @Test
     void aFullArchiveIsNamedSo() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         health.addArchive(json("{'Findings':[{'Open':true,'Kind':'TOO_LARGE','Detail':'why'}]}"));

@@ -71,4 +71,12 @@ class WantedScrubTest {
         take(archive);
         return wanted.outcome();
     }
+
+    @Test
+    void aLostBackupOfTheListedTableCounts() {
+        String lost = CHECKED + ",\"LostBackups\":1,\"Losses\":[{\"Kind\":\"BACKUP\",\"Table\":";
+        take("\"Checking\":true");
+        assertThat(outcomeOf(lost + "\"other\"}]")).isEqualTo(Outcome.EQUAL);
+        assertThat(outcomeOf(lost + "\"t\"}]")).isEqualTo(Outcome.FINDINGS);
+    }
 }

@@ -13,6 +13,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ public final class BackupAdmin {
     private final TableAdmin tables;
     private final BackupRecords records;
     private final BackupRules rules;
+    private final Losses losses;
     private final BackupUpkeep upkeep;
 
     public BackupAdmin(AdminContext context, ArchiveAdmin archive, TableAdmin tables) {
@@ -41,7 +43,8 @@ public final class BackupAdmin {
         this.tables = tables;
         this.records = context.records().backups();
         this.rules = new BackupRules(context, archive);
-        this.upkeep = new BackupUpkeep(context, archive, rules);
+        this.losses = new Losses(context, archive);
+        this.upkeep = new BackupUpkeep(context, archive, rules, losses);
         archive.pinBy(upkeep::pins);
         tables.holdDeletions(upkeep::holdsDeletion);
     }
@@ -73,13 +76,19 @@ public final class BackupAdmin {
                                 create(create, deadlineNanos, reply);
                         case AdminRequest.DescribeBackup(Backup.Key key) ->
                                 context.answerAsLeader(
-                                        () -> AdminResponse.Backups.of(records.find(key)), reply);
+                                        () ->
+                                                AdminResponse.Backups.of(
+                                                        records.find(key).map(losses::shown)),
+                                        reply);
                         case AdminRequest.ListBackups list ->
                                 context.answerAsLeader(() -> list(list), reply);
                         case AdminRequest.DeleteBackup(Backup.Key key) ->
                                 context.submit(
                                         new BackupTask.Delete(context, rules, key, reply), reply);
                         case AdminRequest.RestoreBackup restore -> restore(restore, reply);
+                        case AdminRequest.ListLosses(int limit) ->
+                                listLosses(limit, deadlineNanos, reply);
+                        case AdminRequest.AcceptLoss accept -> accept(accept, reply);
                     }
                 });
     }
@@ -125,16 +134,43 @@ public final class BackupAdmin {
                 records.of(request.accountId())
                         .filter(request.query()::takes)
                         .limit(limit + 1L)
+                        .map(losses::shown)
                         .map(Backup::summary)
                         .toList();
         return new AdminResponse.Backups(
                 found.subList(0, Math.min(found.size(), limit)), found.size() > limit);
     }
 
+    /** A new tenure waits for its first look at the archive, lest it call a lost window whole. */
+    private void listLosses(int limit, long deadlineNanos, Consumer<AdminResponse> reply) {
+        if (losses.isComplete()
+                || limit == 0
+                || archive.outage().isPresent()
+                || context.nowNanos() - deadlineNanos >= 0) {
+            context.answerAsLeader(() -> new AdminResponse.Losses(losses.list(limit)), reply);
+        } else {
+            context.after(POLL_NANOS, () -> listLosses(limit, deadlineNanos, reply));
+        }
+    }
+
+    private void accept(AdminRequest.AcceptLoss request, Consumer<AdminResponse> reply) {
+        Optional<TableId> table = losses.findWindow(request.id());
+        if (!losses.areRecorded()) {
+            context.answerAsLeader(() -> FeatureLevel.answerOfOlder(request), reply);
+        } else if (table.isPresent()) {
+            losses.acceptWindow(
+                    table.get(), () -> reply.accept(new AdminResponse.Losses(losses.list(0))));
+        } else {
+            context.submit(
+                    new BackupTask.GiveUp(context, rules, losses, request.id(), reply), reply);
+        }
+    }
+
     private void restore(AdminRequest.RestoreBackup request, Consumer<AdminResponse> reply) {
         Backup backup =
                 records.find(request.key())
                         .filter(found -> !found.hasFailed() && !records.isRemoving(found.key()))
+                        .map(losses::judged)
                         .orElse(null);
         if (backup == null) {
             context.answerAsLeader(() -> AdminResponse.Backups.of(Optional.empty()), reply);

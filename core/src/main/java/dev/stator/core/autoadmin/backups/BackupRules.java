@@ -60,7 +60,7 @@ final class BackupRules {
 
     /** Returns whether a client has made the backup, and it counts against the client's bound. */
     static boolean isOwn(Backup backup) {
-        return backup.type() == Backup.Type.USER && !backup.hasFailed();
+        return backup.type() == Backup.Type.USER && !backup.isGone();
     }
 
     /** Returns the record with which a backup of the table begins now. */
@@ -137,7 +137,7 @@ final class BackupRules {
 
     Optional<ApiError> refusalToDelete(Backup backup) {
         // A system backup must not keep a full archive full for 35 days.
-        if (backup.type() == Backup.Type.SYSTEM && !moments().isFull()) {
+        if (backup.type() == Backup.Type.SYSTEM && !backup.isGone() && !moments().isFull()) {
             return Optional.of(
                     new ApiError.Validation(
                             "Invalid Request: User is not allowed to delete the system backup "
@@ -152,32 +152,29 @@ final class BackupRules {
         return backup.isCreating() && isStuck ? Optional.empty() : use(backup);
     }
 
+    /**
+     * @param backup as {@link Losses} has judged it
+     */
     Optional<ApiError> refusalToRestore(Backup backup) {
+        if (backup.state() instanceof Backup.GivenUp given) {
+            return Optional.of(
+                    new ApiError.BackupNotFound(
+                            "Backup not found: %s. An operator has accepted its loss: %s"
+                                    .formatted(backup.id(), given.cause())));
+        }
         if (!archive.isAvailable()) {
             return Optional.of(NO_ARCHIVE);
         }
-        return use(backup)
-                .or(() ->
-                        isLost(backup)
-                                ? Optional.of(
-                                        new ApiError.Validation(
-                                                "The archive has lost items of the backup "
-                                                        + backup.id()
-                                                        + ". 'stator admin archive' lists the findings"))
-                                : Optional.empty());
+        return backup.state() instanceof Backup.Lost lost
+                ? Optional.of(
+                        new ApiError.Validation(
+                                "The archive has lost items of the backup %s: %s"
+                                        .formatted(backup.id(), lost.cause())))
+                : use(backup);
     }
 
-    /**
-     * Returns whether damage has taken the moment of an available backup out of the present epoch.
-     */
-    boolean isLost(Backup backup) {
-        return backup.state() instanceof Backup.Available(TableMoment moment)
-                && moment.old().isEmpty()
-                && archive.status()
-                        .filter(status ->
-                                status.epoch() == moment.epoch()
-                                        && !status.moments().wholePins().contains(pinOf(moment)))
-                        .isPresent();
+    static String nameOf(Backup backup) {
+        return "the backup '%s' (%s)".formatted(backup.name(), backup.key().path());
     }
 
     static ArchiveAssignment.Pin pinOf(TableMoment moment) {
@@ -189,15 +186,18 @@ final class BackupRules {
         if (backup.isCreating()) {
             return Optional.of(new ApiError.BackupInUse("Backup is being created: " + backup.id()));
         }
-        boolean isRead =
-                reserved.contains(backup.key())
-                        || context.tables().all().stream()
-                                .anyMatch(record -> reads(record.table(), backup));
-        return isRead
+        return isRead(backup)
                 ? Optional.of(
                         new ApiError.BackupInUse(
                                 "Backup is being used to restore another table: " + backup.id()))
                 : Optional.empty();
+    }
+
+    /** Returns whether a restore reads the backup, or is about to. */
+    boolean isRead(Backup backup) {
+        return reserved.contains(backup.key())
+                || context.tables().all().stream()
+                        .anyMatch(record -> reads(record.table(), backup));
     }
 
     private static boolean reads(TableDescriptor target, Backup backup) {

@@ -9,10 +9,11 @@ import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
+import dev.stator.replication.Invariants;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A client's change of the record of a backup. Its answer lists that backup. */
+/** A client's change of the record of a backup. */
 abstract class BackupTask extends ClientTask {
     final BackupRules rules;
 
@@ -101,7 +102,57 @@ abstract class BackupTask extends ClientTask {
             if (refusal.isPresent()) {
                 fail(refusal.get());
             } else if (beginWriting()) {
-                records().backups().remove(key, answerWith(found.get()));
+                Invariants.check(
+                        !rules.isRead(found.get()),
+                        "a backup is deleted that a restore reads",
+                        key,
+                        found.get().state());
+                records().backups().remove(found.get(), answerWith(found.get()));
+            }
+        }
+    }
+
+    /** Gives up a backup that is lost when the task's turn comes, and with it its pin. */
+    static final class GiveUp extends BackupTask {
+        private final Losses losses;
+        private final String id;
+
+        GiveUp(
+                AdminContext context,
+                BackupRules rules,
+                Losses losses,
+                String id,
+                Consumer<AdminResponse> reply) {
+            super(context, rules, reply);
+            this.losses = losses;
+            this.id = id;
+        }
+
+        @Override
+        void decide() {
+            Backup backup = losses.findBackup(id).orElse(null);
+            if (backup == null || !(backup.state() instanceof Backup.Lost lost)) {
+                fail(
+                        new ApiError.Validation(
+                                "'%s' is not lost: 'stator admin accept-loss' lists what is"
+                                        .formatted(id)));
+            } else if (rules.isRead(backup)) {
+                fail(
+                        new ApiError.BackupInUse(
+                                "A restore reads %s: cancel its job first"
+                                        .formatted(BackupRules.nameOf(backup))));
+            } else if (beginWriting()) {
+                Backup given = backup.in(new Backup.GivenUp(lost.cause(), context().wallMillis()));
+                records().backups().put(given, commit -> written(commit, given));
+            }
+        }
+
+        private void written(Commit commit, Backup backup) {
+            if (commit == Commit.DONE) {
+                context().journal().note("an operator has given up " + BackupRules.nameOf(backup));
+                end(new AdminResponse.Losses(losses.list(0)));
+            } else {
+                notCommitted(commit);
             }
         }
     }

@@ -1,5 +1,7 @@
 package dev.stator.core.autoadmin.backups;
 
+import static dev.stator.core.autoadmin.backups.BackupRules.nameOf;
+
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.BackupRecords;
@@ -7,9 +9,12 @@ import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.Backup;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -19,23 +24,32 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Changes the records of backups on auto-admin's own behalf, by one task at a time. It completes
- * those that are being created, begins the system backups of deleted tables, and removes what has
- * expired. It also tells the archive which moments to keep.
+ * those that are being created, begins the system backups of deleted tables, records losses, and
+ * removes what has expired. It also tells the archive which moments to keep.
  */
 final class BackupUpkeep {
     /** How long the record of a failed backup tells the reason, from its creation. */
     static final long FAILED_KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
+    /** How long a backup shows as DELETED after an operator has accepted its loss. */
+    private static final long GIVEN_UP_KEPT_MILLIS = TimeUnit.DAYS.toMillis(7);
+
+    /** How long a deleted table keeps its replicas for a base that its system backup needs. */
+    private static final long BASE_WAIT_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    private static final long JUDGE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final AdminContext context;
     private final ArchiveAdmin archive;
     private final BackupRules rules;
+    private final Losses losses;
     private final BackupRecords records;
     private final NavigableMap<Backup.Key, Creation> creations = new TreeMap<>();
 
@@ -49,14 +63,22 @@ final class BackupUpkeep {
     private long pinnedEpoch;
     private long followedChanges;
     private long reviewedNanos;
+    private long judgedNanos;
+
+    /** The time that expiry goes by, as of the last review; zero without a status. */
+    private long retentionMillis;
+
     private long lostTold;
+    private boolean hasOutdated;
     private boolean hasSurplus;
     private boolean isBusy;
 
-    BackupUpkeep(AdminContext context, ArchiveAdmin archive, BackupRules rules) {
+    BackupUpkeep(AdminContext context, ArchiveAdmin archive, BackupRules rules, Losses losses) {
         this.context = context;
         this.archive = archive;
         this.rules = rules;
+        this.losses = losses;
+        this.judgedNanos = context.nowNanos();
         this.records = context.records().backups();
     }
 
@@ -94,20 +116,31 @@ final class BackupUpkeep {
 
     void changed(TableRecord record) {
         if (record.status() == TableStatus.DELETING
-                && record.table().settings().recovery() != null
-                && archive.isAvailable()) {
+                && record.table().settings().recovery() != null) {
             deleted.add(record.id());
         }
     }
 
-    /** Returns whether a table waits for its system backup's record, or for a client's backup. */
+    /**
+     * Returns whether a table waits for its system backup's record, or a backup needs its replicas.
+     */
     boolean holdsDeletion(TableRecord table) {
-        return archive.isAvailable()
-                && (!records.isLoaded()
-                        || deleted.contains(table.id())
-                        || backupsOf(table)
-                                .anyMatch(backup ->
-                                        backup.type() == Backup.Type.USER && backup.isCreating()));
+        return deleted.contains(table.id())
+                || (archive.isAvailable()
+                        && (!records.isLoaded()
+                                || backupsOf(table)
+                                        .filter(Backup::isCreating)
+                                        .anyMatch(backup ->
+                                                backup.type() == Backup.Type.USER
+                                                        || awaitsBase(backup, table))));
+    }
+
+    private boolean awaitsBase(Backup backup, TableRecord table) {
+        List<GroupId> wanted = archive.status().map(ArchiveStatus::wantedBases).orElse(List.of());
+        return archive.outage().isEmpty()
+                && Math.abs(context.wallMillis() - backup.createdMillis()) < BASE_WAIT_MILLIS
+                && table.table().partitions().stream()
+                        .anyMatch(partition -> wanted.contains(new GroupId(partition.groupId())));
     }
 
     private Stream<Backup> backupsOf(TableRecord table) {
@@ -125,20 +158,23 @@ final class BackupUpkeep {
     }
 
     void tick() {
-        if (!archive.isAvailable()) {
-            return;
-        }
         if (!records.isLoaded()) {
-            load();
+            if (archive.isAvailable() || !deleted.isEmpty()) {
+                load();
+            }
             return;
         }
         if (followedChanges != records.changes()
                 || context.nowNanos() - reviewedNanos >= REVIEW_NANOS) {
             review();
         }
+        if (context.nowNanos() - judgedNanos >= JUDGE_NANOS) {
+            judge();
+        }
         creations.values().forEach(Creation::tick);
         if (!isBusy
                 && (hasSurplus
+                        || hasOutdated
                         || !deleted.isEmpty()
                         || creations.values().stream()
                                 .anyMatch(creation -> creation.next().isPresent()))) {
@@ -149,13 +185,22 @@ final class BackupUpkeep {
     private void review() {
         follow();
         reviewedNanos = context.nowNanos();
+        retentionMillis = archive.status().isPresent() ? archive.retentionMillis() : 0;
         hasSurplus = surplus().isPresent();
-        List<Backup> lost = records.all().stream().filter(rules::isLost).toList();
-        if (lost.size() > lostTold) {
+    }
+
+    private void judge() {
+        judgedNanos = context.nowNanos();
+        hasOutdated = records.all().stream().anyMatch(losses::isOutdated);
+        List<Backup> lost =
+                records.all().stream().map(losses::judged).filter(Backup::isLost).toList();
+        if (lost.size() > lostTold && lost.getLast().state() instanceof Backup.Lost last) {
             context.journal()
                     .note(
-                            "the archive has lost items of %d backups, such as %s"
-                                    .formatted(lost.size(), nameOf(lost.getLast())));
+                            "the archive has lost items of %d backups, such as %s: %s"
+                                    .formatted(lost.size(), nameOf(lost.getLast()), last.cause()));
+        } else if (lost.isEmpty() && lostTold > 0) {
+            context.journal().note("no backup is lost any more");
         }
         lostTold = lost.size();
     }
@@ -168,7 +213,7 @@ final class BackupUpkeep {
                         !records.find(creation.backup().key())
                                 .equals(Optional.of(creation.backup())));
         for (Backup backup : records.all()) {
-            if (backup.isCreating()) {
+            if (backup.isCreating() && archive.isAvailable()) {
                 creations.computeIfAbsent(
                         backup.key(), _ -> new Creation(context, archive, rules, backup));
             }
@@ -187,24 +232,38 @@ final class BackupUpkeep {
             return;
         }
         follow();
-        for (Creation creation : creations.values()) {
-            Optional<Backup> next = creation.next().map(creation.backup()::in);
-            if (next.isPresent()) {
-                records.put(
-                        next.get(),
-                        commit -> {
-                            if (commit == Commit.DONE
-                                    && next.get().state() instanceof Backup.Failed(String reason)) {
-                                context.journal()
-                                        .note(nameOf(next.get()) + " has failed: " + reason);
-                            }
-                            goOn.run();
-                        });
-                return;
-            }
+        Optional<Backup> next =
+                creations.values().stream()
+                        .flatMap(creation -> creation.next().stream())
+                        .findFirst()
+                        .or(() ->
+                                records.all().stream()
+                                        .filter(losses::isOutdated)
+                                        .findFirst()
+                                        .map(losses::judged));
+        if (next.isPresent()) {
+            records.put(
+                    next.get(),
+                    commit -> {
+                        if (commit == Commit.DONE) {
+                            tell(next.get());
+                        }
+                        goOn.run();
+                    });
+            return;
         }
+        hasOutdated = false;
         hasSurplus = false;
         surplus().ifPresentOrElse(old -> remove(old, goOn), finished);
+    }
+
+    private void tell(Backup written) {
+        if (written.state() instanceof Backup.Failed(String reason)) {
+            context.journal().note(nameOf(written) + " has failed: " + reason);
+        } else if (written.isAvailable()) {
+            written.shortfall()
+                    .ifPresent(lack -> context.journal().note(nameOf(written) + ": " + lack));
+        }
     }
 
     private void beginSystemBackup(TableId id, Runnable then) {
@@ -229,10 +288,17 @@ final class BackupUpkeep {
     }
 
     private void remove(Backup old, Runnable then) {
-        records.remove(
+        Invariants.check(
+                !BackupRules.isOwn(old)
+                        && rules.use(old).isEmpty()
+                        && (hasExpired(old) || exceedsBound(old.table().accountId())),
+                "a backup is removed that is still promised",
                 old.key(),
+                old.state());
+        records.remove(
+                old,
                 commit -> {
-                    if (commit == Commit.DONE && !old.hasFailed() && !hasExpired(old)) {
+                    if (commit == Commit.DONE && !old.isGone() && !hasExpired(old)) {
                         context.journal()
                                 .note(
                                         nameOf(old)
@@ -260,18 +326,21 @@ final class BackupUpkeep {
                         .stream()
                         .max(Comparator.comparingInt(List::size))
                         .orElse(List.of());
-        boolean areTooMany =
-                most.size() > BackupRules.PER_ACCOUNT_MAX
-                        || records.sizeBytes(backup -> !BackupRules.isOwn(backup))
-                                > BackupRules.BYTES_MAX;
+        boolean areTooMany = !most.isEmpty() && exceedsBound(most.getFirst().table().accountId());
         return Stream.concat(
                         unowned.stream().filter(this::hasExpired),
                         areTooMany
                                 ? most.stream()
-                                        .sorted(Comparator.comparing(backup -> !backup.hasFailed()))
+                                        .sorted(Comparator.comparing(backup -> !backup.isGone()))
                                 : Stream.empty())
                 .filter(backup -> rules.use(backup).isEmpty())
                 .findFirst();
+    }
+
+    private boolean exceedsBound(String accountId) {
+        Predicate<Backup> isUnowned = backup -> !BackupRules.isOwn(backup);
+        return records.of(accountId).filter(isUnowned).count() > BackupRules.PER_ACCOUNT_MAX
+                || records.sizeBytes(isUnowned) > BackupRules.BYTES_MAX;
     }
 
     /**
@@ -279,19 +348,17 @@ final class BackupUpkeep {
      * life.
      */
     private boolean hasExpired(Backup backup) {
+        if (backup.state() instanceof Backup.GivenUp given) {
+            return context.wallMillis() >= given.sinceMillis() + GIVEN_UP_KEPT_MILLIS;
+        }
         if (backup.hasFailed()) {
-            return archive.retentionMillis() >= backup.createdMillis() + FAILED_KEPT_MILLIS;
+            return retentionMillis >= backup.createdMillis() + FAILED_KEPT_MILLIS;
         }
         long momentMillis =
                 TimeUnit.MICROSECONDS.toMillis(
                         backup.moment().map(TableMoment::atMicros).orElse(0L));
-        return archive.status().isPresent()
-                && archive.retentionMillis() - Math.max(0, momentMillis - backup.createdMillis())
-                        >= backup.expiryMillis().orElse(Long.MAX_VALUE);
-    }
-
-    private static String nameOf(Backup backup) {
-        return "the backup '%s' (%s)".formatted(backup.name(), backup.key().path());
+        return retentionMillis - Math.max(0, momentMillis - backup.createdMillis())
+                >= backup.expiryMillis().orElse(Long.MAX_VALUE);
     }
 
     private void run(Consumer<Runnable> work) {

@@ -7,9 +7,13 @@ import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.table.TableId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Takes one backup from its first record to its last, during one tenure. A new tenure repeats the
@@ -25,6 +29,7 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  *
  * A system backup waits for the last marks of its deleted table, and takes the window's end.
+ * Without those marks it is short, and without a window it is lost.
  */
 final class Creation {
     /**
@@ -37,6 +42,10 @@ final class Creation {
     private static final int DEMAND_SPACING = 4;
 
     private static final long DEMAND_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /** A whole system backup is dated back by at most this, since its expiry moves along. */
+    private static final long SKEW_MILLIS_MAX = TimeUnit.HOURS.toMillis(2);
+
     private static final long MICROS = 1_000;
 
     private final AdminContext context;
@@ -50,6 +59,7 @@ final class Creation {
     private final long beganNanos;
     private long demandedNanos;
     private long expectsSinceNanos;
+    private boolean wasTooLarge;
 
     Creation(AdminContext context, ArchiveAdmin archive, BackupRules rules, Backup backup) {
         this.context = context;
@@ -69,6 +79,13 @@ final class Creation {
     /** Asks for uploads, and notes outages. */
     void tick() {
         long nowNanos = context.nowNanos();
+        if (!isTableGone()) {
+            wasTooLarge =
+                    archive.status()
+                            .filter(status ->
+                                    status.moments().givenUp().contains(backup.table().id()))
+                            .isPresent();
+        }
         if (!isTableGone() || archive.status().isEmpty() || archive.outage().isPresent()) {
             expectsSinceNanos = nowNanos;
         }
@@ -83,12 +100,33 @@ final class Creation {
         return context.tables().find(backup.table().id()).isEmpty();
     }
 
-    /** Returns the state that the record must get now. */
-    Optional<Backup.State> next() {
-        ArchiveStatus status = archive.status().orElse(null);
-        if (status == null) {
-            return Optional.empty();
+    /** Returns the record that must be written now. */
+    Optional<Backup> next() {
+        return archive.status()
+                .flatMap(status -> nextState(status).map(state -> dated(backup.in(state), status)));
+    }
+
+    /**
+     * A system backup is short if its moment lies before its date. The two come from different
+     * clocks, so the last marks decide, and the date gives way.
+     */
+    private static Backup dated(Backup next, ArchiveStatus status) {
+        if (next.type() != Backup.Type.SYSTEM || !next.isCreating()) {
+            return next;
         }
+        long micros = next.moment().orElseThrow().atMicros();
+        long millis = Math.floorDiv(micros, MICROS);
+        long created = next.createdMillis();
+        ArchivedMoments.Reach reach = status.moments().reachOf(next.table().id());
+        boolean isWhole =
+                reach.demand() == ArchiveRecord.Mark.LAST && reach.highestMicros() <= micros;
+        return next.createdAt(
+                isWhole
+                        ? Math.clamp(millis, created - SKEW_MILLIS_MAX, created)
+                        : Math.max(created, millis + 1));
+    }
+
+    private Optional<Backup.State> nextState(ArchiveStatus status) {
         Optional<TableMoment> moment =
                 backup.moment().filter(known -> known.epoch() == status.epoch());
         if (moment.map(BackupRules::pinOf)
@@ -133,6 +171,18 @@ final class Creation {
     private Optional<Backup.State> nextOfDeleted(
             ArchiveStatus status, Optional<TableMoment> moment) {
         TableId table = backup.table().id();
+        // A moment that was chosen stays, since no other has as many writes.
+        Optional<String> damage =
+                backup.moment()
+                        .map(known ->
+                                moment.isEmpty()
+                                        ? "its epoch was left before it was available"
+                                        : status.moments()
+                                                .lostPins()
+                                                .get(BackupRules.pinOf(known)));
+        if (damage.isPresent() && recordsLosses()) {
+            return Optional.of(new Backup.Lost(backup.moment(), damage.get()));
+        }
         boolean isOver = context.nowNanos() - expectsSinceNanos >= LAST_MARKS_NANOS;
         if (!isTableGone()
                 || (!isOver
@@ -140,18 +190,45 @@ final class Creation {
             return Optional.empty();
         }
         Optional<ArchiveStatus.Window> window = status.windowOf(table);
-        if (moment.isPresent()
-                && window.filter(known -> known.contains(moment.get().atMicros())).isPresent()) {
+        List<ArchivedMoments.Loss> damaged =
+                status.moments().losses().stream()
+                        .filter(loss -> loss.table().equals(table) && recordsLosses())
+                        .toList();
+        // Damaged moments count too, because they come back when their objects read well.
+        Predicate<Long> isKept =
+                micros ->
+                        window.filter(known -> known.contains(micros)).isPresent()
+                                || damaged.stream()
+                                        .anyMatch(loss ->
+                                                loss.fromMicros() <= micros
+                                                        && micros <= loss.toMicros());
+        if (moment.map(TableMoment::atMicros).filter(isKept).isPresent()) {
             return Optional.empty();
         }
         Optional<Long> last =
-                window.flatMap(known ->
-                        Optional.of(endOfMillisecond(known.latestMicros() + 1) - MICROS)
-                                .filter(known::contains));
+                Stream.concat(
+                                window.stream().map(ArchiveStatus.Window::latestMicros),
+                                damaged.stream().map(ArchivedMoments.Loss::toMicros))
+                        .map(end -> endOfMillisecond(end + 1) - MICROS)
+                        .filter(isKept)
+                        .max(Long::compare);
         if (last.isPresent()) {
             return at(status, last.get());
         }
-        return isOver ? failed("the archive has no moment of the deleted table") : Optional.empty();
+        if (!isOver) {
+            return Optional.empty();
+        }
+        if (wasTooLarge) {
+            return failed(BackupRules.FULL);
+        }
+        String cause = "the archive has no moment of the deleted table";
+        return recordsLosses()
+                ? Optional.of(new Backup.Lost(Optional.empty(), cause))
+                : failed(cause);
+    }
+
+    private boolean recordsLosses() {
+        return context.records().level() >= FeatureLevel.LOSSES;
     }
 
     /** Returns whether the window has gone past a moment without having it. */

@@ -13,6 +13,7 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.ItemCollection;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -118,6 +119,14 @@ public final class BackupRecords {
     }
 
     public void put(Backup backup, Consumer<Commit> then) {
+        Backup before = find(backup.key()).orElse(backup);
+        Invariants.check(
+                before.isCreating()
+                        || backup.state() instanceof Backup.GivenUp
+                        || before.moment().equals(backup.moment()),
+                "a finished backup loses its moment without an operator",
+                before.state(),
+                backup.state());
         long version = versionOf(backup.key());
         Stored next = storedOf(backup, version + 1);
         writer.put(
@@ -128,7 +137,17 @@ public final class BackupRecords {
                 .send();
     }
 
-    public void remove(Backup.Key key, Consumer<Commit> then) {
+    /**
+     * Removes a record, and with it the pin that keeps its items. The caller has judged this very
+     * version of it.
+     */
+    public void remove(Backup backup, Consumer<Commit> then) {
+        Backup.Key key = backup.key();
+        Invariants.check(
+                isLoaded && find(key).equals(Optional.of(backup)),
+                "a backup is removed by an outdated record",
+                key,
+                backup.state());
         removing = key;
         writer.delete(
                         keyOf(key),

@@ -46,6 +46,7 @@ public sealed interface ApiRequest
                 DescribeAvailabilityRequest,
                 ListAlarmsRequest,
                 DescribeArchiveRequest,
+                AcceptLossRequest,
                 ConfigureThrottlingRequest,
                 DescribeCapacityRequest,
                 InsightsRequest,

@@ -186,9 +186,11 @@ public final class BackupOperations {
     private static BackupResponse described(Backup backup, OperationContext context) {
         return described(
                 backup,
-                backup.isCreating()
-                        ? BackupResponse.Status.CREATING
-                        : BackupResponse.Status.AVAILABLE,
+                switch (backup.state()) {
+                    case Backup.Available _ -> BackupResponse.Status.AVAILABLE;
+                    case Backup.Creating _, Backup.Lost _ -> BackupResponse.Status.CREATING;
+                    case Backup.Failed _, Backup.GivenUp _ -> BackupResponse.Status.DELETED;
+                },
                 context);
     }
 

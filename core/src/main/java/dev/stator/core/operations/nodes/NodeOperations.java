@@ -1,7 +1,5 @@
 package dev.stator.core.operations.nodes;
 
-import dev.stator.core.operations.api.ArchiveResponse;
-import dev.stator.core.operations.api.DescribeArchiveRequest;
 import dev.stator.core.operations.api.DescribeHeatRequest;
 import dev.stator.core.operations.api.DrainNodeRequest;
 import dev.stator.core.operations.api.EventsResponse;
@@ -112,19 +110,6 @@ public final class NodeOperations {
                     switch (response) {
                         case AdminResponse.Events(var events) ->
                                 context.answer(new EventsResponse(events));
-                        case AdminResponse.Failed(var error) -> context.fail(error);
-                        default -> ControlPlane.unexpected(context, response);
-                    }
-                });
-    }
-
-    public static void describe(DescribeArchiveRequest request, OperationContext context) {
-        context.callAdmin(
-                new AdminRequest.DescribeArchive(request.checksObjects()),
-                response -> {
-                    switch (response) {
-                        case AdminResponse.Archive(var archive) ->
-                                context.answer(new ArchiveResponse(archive));
                         case AdminResponse.Failed(var error) -> context.fail(error);
                         default -> ControlPlane.unexpected(context, response);
                     }

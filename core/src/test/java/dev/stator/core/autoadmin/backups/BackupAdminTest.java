@@ -22,8 +22,11 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.BackupQuery;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.LossListing;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableId;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +36,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Tests how auto-admin takes backups through their states, with a scripted archive. */
 class BackupAdminTest {
     private static final String SOURCE = "orders";
+    private static final String BEFORE_LOSSES = "before-losses";
+    private static final String CAUSE = "part 7 is missing";
     private static final long MICROS = 1_000;
 
     private final SmallWorld world = new SmallWorld(1);
@@ -47,12 +54,19 @@ class BackupAdminTest {
     private Set<Pin> wholePins = Set.of();
     private boolean isFull;
     private long retentionMicros;
+    private boolean isStoreDown;
+    private Map<Pin, String> lostPins = Map.of();
+    private List<ArchivedMoments.Loss> lostMoments = List.of();
     private TableId source = TableId.NONE;
 
     @BeforeEach
-    void createSource() {
+    void createSource(TestInfo test) {
+        if (test.getTags().contains(BEFORE_LOSSES)) {
+            world.offeredLevel = FeatureLevel.LOSSES - 1;
+        }
         world.hosts.forEach((id, host) -> {
-            ScriptedNode node = new ScriptedNode(world, () -> Optional.of(windows));
+            ScriptedNode node =
+                    new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreDown));
             node.moments =
                     () ->
                             new ArchivedMoments(
@@ -60,8 +74,8 @@ class BackupAdminTest {
                                     reaches,
                                     Set.of(),
                                     isFull,
-                                    List.of(),
-                                    Map.of(),
+                                    lostMoments,
+                                    lostPins,
                                     retentionMicros);
             nodes.put(id, node);
             host.archive = Optional.of(node);
@@ -233,15 +247,129 @@ class BackupAdminTest {
         assertThat(ask(new AdminRequest.DeleteBackup(backup.key()))).containsExactly(backup);
     }
 
+    private LossListing losses() {
+        return ((AdminResponse.Losses) world.ask(new AdminRequest.ListLosses(10))).listing();
+    }
+
+    private void lose(Backup backup) {
+        wholePins = Set.of();
+        lostPins = Map.of(new Pin(source, momentOf(backup)), CAUSE);
+        world.run(2_000);
+    }
+
+    private void repair() {
+        wholePins = Set.copyOf(pins());
+        lostPins = Map.of();
+        world.run(2_000);
+    }
+
+    private void changeLeader() {
+        world.lead(world.systemLeader().orElseThrow().equals(NODE_A) ? NODE_B : NODE_A);
+        world.run(2_000);
+    }
+
+    private void configureArchive(boolean hasKey) {
+        world.hosts.forEach((id, host) ->
+                host.archive = hasKey ? Optional.ofNullable(nodes.get(id)) : Optional.empty());
+        changeLeader();
+    }
+
     @Test
-    void aBackupWhoseItemsAreLostIsNamedAndNotRestored() {
+    void aLostBackupNamesItsCauseAndKeepsItsPinUntilItReadsWell() {
         Backup backup = complete(create());
 
-        wholePins = Set.of();
-        world.run(12_000);
+        lose(backup);
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(5_000);
 
-        assertThat(refused(restore(backup, "lost")).message()).contains("has lost items");
+        assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
+        assertThat(now(backup).isLost()).isTrue();
+        assertThat(losses().backups()).isOne();
+        assertThat(refused(restore(backup, "lost")).message()).contains("has lost items", CAUSE);
         assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains(backup.id());
+
+        repair();
+        assertThat(now(backup)).isEqualTo(backup);
+        assertThat(losses()).isEqualTo(LossListing.NONE);
+    }
+
+    @Test
+    void aNewLeaderThatCannotReachTheStoreChangesNoState() {
+        Backup backup = complete(create());
+        lose(backup);
+
+        isStoreDown = true;
+        changeLeader();
+        assertThat(now(backup).isLost()).isTrue();
+        assertThat(losses().backups()).isOne();
+
+        isStoreDown = false;
+        repair();
+        isStoreDown = true;
+        changeLeader();
+        assertThat(now(backup)).isEqualTo(backup);
+    }
+
+    @Test
+    void onlyALostBackupCanBeGivenUp() {
+        Backup backup = complete(create());
+        AdminRequest acceptance = new AdminRequest.AcceptLoss(backup.key().path());
+        assertThat(refused(acceptance).message()).contains("is not lost");
+
+        lose(backup);
+        assertThat(world.ask(acceptance)).isEqualTo(new AdminResponse.Losses(LossListing.NONE));
+        changeLeader();
+
+        assertThat(now(backup).state()).isInstanceOf(Backup.GivenUp.class);
+        assertThat(pins()).isEmpty();
+        assertThat(refused(restore(backup, "gone"))).isInstanceOf(ApiError.BackupNotFound.class);
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(7);
+        world.run(11_000);
+        assertThat(ask(new AdminRequest.DescribeBackup(backup.key()))).isEmpty();
+    }
+
+    @Test
+    @Tag(BEFORE_LOSSES)
+    void beforeItsFeatureLevelALossIsShownAndNotRecorded() {
+        Backup backup = complete(create());
+        lose(backup);
+
+        assertThat(now(backup).isCreating()).isTrue();
+        assertThat(refused(new AdminRequest.AcceptLoss(backup.key().path())).message())
+                .contains("finish the upgrade");
+        isStoreDown = true;
+        assertThat(now(backup)).isEqualTo(backup);
+    }
+
+    @Test
+    void withoutTheArchiveAllIsLostMeanwhileAndADeletedTableStillGetsItsBackup() {
+        Backup backup = complete(create());
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        windows = List.of(new Window(source, 0, world.wallMillis() * MICROS, List.of()));
+
+        configureArchive(false);
+        assertThat(losses().losses())
+                .hasSize(2)
+                .allMatch(loss -> loss.detail().contains("lacks the key 'archive'"));
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(5_000);
+        assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
+        assertThat(systemBackups()).singleElement().matches(Backup::isLost);
+
+        configureArchive(true);
+        assertThat(now(backup)).isEqualTo(backup);
+        waitOutLastMarks();
+        assertThat(complete(systemBackups().getFirst()).isShort()).isTrue();
+    }
+
+    @Test
+    void givingUpAWindowWithoutAnArchiveEndsPointInTimeRecovery() {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        configureArchive(false);
+
+        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+
+        assertThat(losses()).isEqualTo(LossListing.NONE);
     }
 
     @Test
@@ -303,6 +431,7 @@ class BackupAdminTest {
         world.run(300);
 
         assertThat(momentOf(now(backup))).isEqualTo(settledMicros + 6_999);
+        assertThat(now(backup).isShort()).as("although its leader's clock is behind").isFalse();
         assertThat(refused(new AdminRequest.DeleteBackup(backup.key())))
                 .isInstanceOf(ApiError.Validation.class);
     }
@@ -310,9 +439,12 @@ class BackupAdminTest {
     @Test
     void aSystemBackupWithoutLastMarksTakesWhatThereIsAndExpires() {
         long settledMicros = deleteWithRecovery();
-        world.run((int) TimeUnit.NANOSECONDS.toMillis(Creation.LAST_MARKS_NANOS));
+        waitOutLastMarks();
         Backup backup = complete(systemBackups().getFirst());
         assertThat(momentOf(backup)).isEqualTo(settledMicros - 1);
+        assertThat(backup.reachedMillis()).isEqualTo(settledMicros / MICROS - 1);
+        assertThat(losses().shortBackups()).isOne();
+        assertThat(world.ask(new AdminRequest.ListEvents()).toString()).contains("it is short");
 
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(35);
         retentionMicros = settledMicros;
@@ -325,5 +457,68 @@ class BackupAdminTest {
         world.run(11_000);
         assertThat(systemBackups()).isEmpty();
         assertThat(pins()).isEmpty();
+    }
+
+    private void waitOutLastMarks() {
+        world.run((int) TimeUnit.NANOSECONDS.toMillis(Creation.LAST_MARKS_NANOS));
+    }
+
+    @Test
+    void aSystemBackupWithoutLastMarksIsShortWhateverTheClocksSay() {
+        windows = List.of(new Window(source, 0, deleteWithRecovery() + 9_000_000, List.of()));
+        waitOutLastMarks();
+
+        assertThat(systemBackups().getFirst().isShort()).isTrue();
+    }
+
+    @Test
+    void aSystemBackupWithoutAnyMomentIsLost() {
+        deleteWithRecovery();
+        windows = List.of();
+        waitOutLastMarks();
+
+        assertThat(losses().losses())
+                .singleElement()
+                .matches(loss -> loss.detail().contains("no moment"));
+    }
+
+    @Test
+    void aSystemBackupKeepsADamagedLastMomentAndNoEarlierOne() {
+        long settledMicros = deleteWithRecovery();
+        lostMoments =
+                List.of(
+                        new ArchivedMoments.Loss(
+                                source, settledMicros + 1, settledMicros + 7_999, CAUSE));
+        reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, settledMicros + 5_000));
+        world.run(300);
+        Backup backup = systemBackups().getFirst();
+        assertThat(momentOf(backup)).isEqualTo(settledMicros + 7_999);
+
+        lose(backup);
+        assertThat(now(backup).isLost()).isTrue();
+        repair();
+        assertThat(now(backup)).matches(Backup::isAvailable).matches(whole -> !whole.isShort());
+    }
+
+    @Test
+    void aDeletedTableKeepsItsReplicasForABaseWhileTheStoreWorks() {
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
+        leader().wantedBases =
+                List.of(
+                        new GroupId(
+                                world.store
+                                        .table(ACCOUNT, SOURCE)
+                                        .orElseThrow()
+                                        .table()
+                                        .partitions()
+                                        .getFirst()
+                                        .groupId()));
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(10_000);
+        assertThat(world.store.table(ACCOUNT, SOURCE)).isPresent();
+
+        leader().error = "connection refused";
+        world.run(5_000);
+        assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
     }
 }

@@ -13,6 +13,7 @@ import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public List<JobOrder> orders = List.of();
     public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
     public String error = "";
+    public List<GroupId> wantedBases = List.of();
     public long demand;
     List<JobWorker.Report> reports = List.of();
 
@@ -98,7 +100,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
                                 ArchiveStatus.Manifest.NONE,
                                 windows.get().orElseThrow(),
                                 List.of(),
-                                List.of(),
+                                wantedBases,
                                 ArchiveStatus.Check.NONE,
                                 moments.get()));
     }

@@ -1,0 +1,29 @@
+package dev.stator.server.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.LossListing;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class KnownLossesTest {
+    private final KnownLosses losses = new KnownLosses();
+
+    private void tell(long windows, boolean isComplete) {
+        losses.take(
+                new AdminResponse.Losses(new LossListing(0, windows, 0, isComplete, List.of())));
+    }
+
+    @Test
+    void onlyALeaderThatHasReadTheArchiveEndsTheAlarm() {
+        tell(1, true);
+        losses.take(new AdminResponse.NotLeader(Optional.empty()));
+        tell(0, false);
+        assertThat(losses.condition()).isPresent();
+
+        tell(0, true);
+        assertThat(losses.condition()).isEmpty();
+    }
+}

@@ -1,0 +1,90 @@
+package dev.stator.tools.cli;
+
+import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.report.LossTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** {@code stator admin accept-loss}. */
+final class AcceptLossQuestion extends Question {
+    private final PositionalParamSpec named =
+            PositionalParamSpec.builder()
+                    .type(List.class)
+                    .auxiliaryTypes(String.class)
+                    .arity("0..*")
+                    .paramLabel("LOSS")
+                    .description("Give up this one: its identifier in the list, or a backup's ARN.")
+                    .build();
+    private final OptionSpec all =
+            OptionSpec.builder("--all")
+                    .type(boolean.class)
+                    .defaultValue("false")
+                    .description("Give up all that is lost.")
+                    .build();
+
+    AcceptLossQuestion(Terminal terminal) {
+        super(
+                terminal,
+                "accept-loss",
+                "Gives up lost backups and moments for good. Without arguments it only lists them, and exits with 1 if there are any.");
+        spec().addPositional(named).addOption(all);
+    }
+
+    @Override
+    String operation() {
+        return "DescribeArchive";
+    }
+
+    @Override
+    String body() {
+        return "{}";
+    }
+
+    @Override
+    int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
+        List<String> names = Objects.requireNonNullElse(named.getValue(), List.of());
+        boolean takesAll = all.getValue();
+        if (takesAll && !names.isEmpty()) {
+            throw new CommandLine.ParameterException(
+                    spec().commandLine(), "give either --all or single losses");
+        }
+        String answer = client.ask(operation(), body());
+        // An answer lists only the first losses, and each acceptance brings a new one.
+        long count = takesAll ? LossTable.of(answer).count() : names.size();
+        for (int i = 0; i < count; i++) {
+            SequencedMap<String, String> listed = LossTable.of(answer).acceptable();
+            if (takesAll && listed.isEmpty()) {
+                break;
+            }
+            String id = takesAll ? listed.firstEntry().getKey() : idOf(names.get(i));
+            answer = client.ask("AcceptLoss", "{\"Id\":" + AdminClient.quoted(id) + "}");
+            if (!asJson) {
+                out.println("given up: " + listed.getOrDefault(id, id));
+            }
+        }
+        out.println(asJson ? answer : forPeople(answer));
+        return names.isEmpty() && LossTable.of(answer).count() > 0
+                ? ToolsCommand.FAILED
+                : ToolsCommand.OK;
+    }
+
+    private static String idOf(String name) {
+        return name.replaceFirst("^arn:[^/]*:([^:/]*):table/", "$1/");
+    }
+
+    @Override
+    String forPeople(String answer) {
+        List<String> lines = new ArrayList<>(LossTable.of(answer).lostLines());
+        lines.add(
+                lines.isEmpty()
+                        ? "no loss is left to accept"
+                        : "These count again once they read well. To give them up for good, name them or add --all.");
+        return String.join(System.lineSeparator(), lines);
+    }
+}
