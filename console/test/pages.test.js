@@ -219,6 +219,21 @@ test('every other page shows without an error, and fits a phone', async () => {
   }
 });
 
+test('a missing archive and its lost backups are told', async () => {
+  const Losses = [{ Kind: 'BACKUP', Id: 'x', Detail: 'the cause of the loss' }];
+  const json = { State: 'NONE', Tables: [], LostBackups: 1, LostWindows: 0, Losses };
+  const answer = (route) =>
+    route.request().headers()['x-amz-target']?.endsWith('DescribeArchive') ? route.fulfill({ json }) : route.continue();
+  await page.route(`${SITE}/`, answer);
+  await visit(page, 'archive');
+  await see(page, 'the cause of the loss');
+  await visit(page, 'overview');
+  await see(page, 'Reads, p99');
+  await see(page, 'The cluster has no archive');
+  await see(page, 'Lost: 1 backup');
+  await page.unroute(`${SITE}/`, answer);
+});
+
 test('the policy stops inline scripts, and another origin can call only the API', async () => {
   const ran = await page.evaluate(() => {
     document.head.append(Object.assign(document.createElement('script'), { text: 'window.ran = true' }));

@@ -63,7 +63,7 @@ final class AcceptLossQuestion extends Question {
                 break;
             }
             String id = takesAll ? listed.firstEntry().getKey() : idOf(names.get(i));
-            answer = client.ask("AcceptLoss", "{\"Id\":" + AdminClient.quoted(id) + "}");
+            answer = accept(client, id);
             if (!asJson) {
                 out.println("given up: " + listed.getOrDefault(id, id));
             }
@@ -72,6 +72,24 @@ final class AcceptLossQuestion extends Question {
         return names.isEmpty() && LossTable.of(answer).count() > 0
                 ? ToolsCommand.FAILED
                 : ToolsCommand.OK;
+    }
+
+    /** The archive may take longer to store an acceptance than a call may last. */
+    private String accept(AdminClient client, String id) throws IOException, InterruptedException {
+        try {
+            return client.ask("AcceptLoss", "{\"Id\":" + AdminClient.quoted(id) + "}");
+        } catch (AdminClient.RefusedCallException e) {
+            long sinceNanos = System.nanoTime();
+            while (String.valueOf(e.getMessage()).contains("ResourceInUse")
+                    && System.nanoTime() - sinceNanos < STALLED_NANOS) {
+                Thread.sleep(WAIT_STEP_MILLIS);
+                String answer = client.ask(operation(), body());
+                if (LossTable.of(answer).isWithout(id)) {
+                    return answer;
+                }
+            }
+            throw e;
+        }
     }
 
     private static String idOf(String name) {

@@ -73,6 +73,9 @@ final class ArchiveHealth {
         if (gaps > 0) {
             summary += "; gaps in the archive's windows: " + gaps;
         }
+        if (text(archive, "State").equals("OPENING")) {
+            summary += "; the archive is not read yet";
+        }
         summary += new LossTable(archive).summary();
         if (text(archive, "EpochCause").isEmpty()) {
             return summary;

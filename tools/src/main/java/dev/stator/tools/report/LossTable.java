@@ -32,6 +32,11 @@ public final class LossTable {
         return details;
     }
 
+    /** Returns whether the archive is read, and no longer has this loss. */
+    public boolean isWithout(String id) {
+        return text(archive, "State").equals("OPEN") && !acceptable().containsKey(id);
+    }
+
     long countOf(String table) {
         return lost().filter(loss -> text(loss, "Table").equals(table)).count();
     }

@@ -27,6 +27,9 @@ public final class BackupAdmin {
     /** How long an answer waits, from the request's arrival. A router waits 5 seconds. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    /** For so long after its start a tenure lets a list of losses wait for the archive. */
+    private static final long FIRST_LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final AdminContext context;
@@ -143,8 +146,9 @@ public final class BackupAdmin {
 
     /** A new tenure waits for its first look at the archive, lest it call a lost window whole. */
     private void listLosses(int limit, long deadlineNanos, Consumer<AdminResponse> reply) {
-        if (losses.isComplete()
+        if (archive.knowsAllLosses()
                 || limit == 0
+                || context.nanosSinceReload() >= FIRST_LOOK_NANOS
                 || archive.outage().isPresent()
                 || context.nowNanos() - deadlineNanos >= 0) {
             context.answerAsLeader(() -> new AdminResponse.Losses(losses.list(limit)), reply);
@@ -158,8 +162,7 @@ public final class BackupAdmin {
         if (!losses.areRecorded()) {
             context.answerAsLeader(() -> FeatureLevel.answerOfOlder(request), reply);
         } else if (table.isPresent()) {
-            losses.acceptWindow(
-                    table.get(), () -> reply.accept(new AdminResponse.Losses(losses.list(0))));
+            losses.acceptWindow(table.get(), reply);
         } else {
             context.submit(
                     new BackupTask.GiveUp(context, rules, losses, request.id(), reply), reply);

@@ -65,7 +65,7 @@ final class BackupUpkeep {
     private long reviewedNanos;
     private long judgedNanos;
 
-    /** The time that expiry goes by, as of the last review; zero without a status. */
+    /** The time that expiry goes by, as of the last review; zero while it is unknown. */
     private long retentionMillis;
 
     private long lostTold;
@@ -185,7 +185,7 @@ final class BackupUpkeep {
     private void review() {
         follow();
         reviewedNanos = context.nowNanos();
-        retentionMillis = archive.status().isPresent() ? archive.retentionMillis() : 0;
+        retentionMillis = archive.isAvailable() ? archive.retentionMillis() : 0;
         hasSurplus = surplus().isPresent();
     }
 

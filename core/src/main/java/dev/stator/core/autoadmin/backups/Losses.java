@@ -1,16 +1,19 @@
 package dev.stator.core.autoadmin.backups;
 
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
+import dev.stator.core.autoadmin.archive.Verdict;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.LossListing;
 import dev.stator.core.wire.LossListing.Kind;
 import dev.stator.core.wire.LossListing.Loss;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableIdentity;
@@ -21,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +41,10 @@ final class Losses {
     private static final String WINDOW = "window-";
     private static final String NO_ARCHIVE =
             "the node that leads the control plane lacks the key 'archive' in its configuration";
+
+    private static final ApiError NOT_STORED =
+            new ApiError.ResourceInUse(
+                    "The archive has not stored the acceptance yet, and goes on trying: repeat the command");
 
     /** A record holds so much of a cause. */
     private static final int CAUSE_LENGTH_MAX = 500;
@@ -63,22 +71,12 @@ final class Losses {
             return backup;
         }
         TableMoment moment = backup.moment().orElseThrow();
-        ArchivedMoments moments =
-                archive.status()
-                        .filter(status ->
-                                moment.old().isEmpty() && status.epoch() == moment.epoch())
-                        .map(status -> status.moments())
-                        .orElse(null);
-        if (moments == null) {
-            return backup;
-        }
-        var pin = BackupRules.pinOf(moment);
-        return moments.wholePins().contains(pin)
-                ? backup.in(new Backup.Available(moment))
-                : lost(
-                        backup,
-                        moments.lostPins()
-                                .getOrDefault(pin, "the archive lacks some of its items"));
+        return switch (archive.verdict(moment)) {
+            case Verdict.Whole _ ->
+                    backup.isAvailable() ? backup : backup.in(new Backup.Available(moment));
+            case Verdict.Lost(String cause) -> lost(backup, cause);
+            case Verdict.Unchecked _ -> backup;
+        };
     }
 
     private static Backup lost(Backup backup, String cause) {
@@ -108,9 +106,9 @@ final class Losses {
         return areRecorded() && !backup.isCreating() && judged(backup).isLost() != backup.isLost();
     }
 
-    /** Returns whether all lost windows are known. */
-    boolean isComplete() {
-        return archive.status().isPresent() || !archive.isArchived(TableId.NONE);
+    /** Returns whether all lost windows are known. Those of earlier epochs are on record. */
+    private boolean isComplete() {
+        return archive.status().isPresent() || archive.knowsAllLosses();
     }
 
     LossListing list(int limit) {
@@ -151,15 +149,19 @@ final class Losses {
     }
 
     /** Without an archive the whole window is given up, which ends point-in-time recovery. */
-    void acceptWindow(TableId table, Runnable done) {
+    void acceptWindow(TableId table, Consumer<AdminResponse> reply) {
         String detail = listed(table, windows().getOrDefault(table, "")).detail();
         Runnable noted =
                 () -> {
+                    if (windows().containsKey(table)) {
+                        reply.accept(new AdminResponse.Failed(NOT_STORED));
+                        return;
+                    }
                     context.journal().note("an operator has given up " + detail);
-                    done.run();
+                    reply.accept(new AdminResponse.Losses(list(0)));
                 };
         if (archive.isAvailable()) {
-            noted.run();
+            archive.acceptLoss(table, noted);
         } else {
             context.change(table, Losses::withoutRecovery, noted);
         }
@@ -188,11 +190,7 @@ final class Losses {
             return details;
         }
         NavigableMap<TableId, ArchivedMoments.Loss> joined = new TreeMap<>();
-        archive.status()
-                .ifPresent(status ->
-                        status.moments()
-                                .losses()
-                                .forEach(loss -> joined.merge(loss.table(), loss, Losses::around)));
+        archive.lostWindows().forEach(loss -> joined.merge(loss.table(), loss, Losses::around));
         joined.forEach((table, loss) ->
                 details.put(
                         table,

@@ -363,6 +363,25 @@ class BackupAdminTest {
     }
 
     @Test
+    void aWindowIsGivenUpOnlyOnceTheArchiveSaysSo() {
+        lostMoments =
+                List.of(new ArchivedMoments.Loss(source, 0, world.wallMillis() * MICROS, CAUSE));
+        LossListing.Loss loss = losses().losses().getFirst();
+        assertThat(loss.detail()).contains(SOURCE, CAUSE);
+
+        long early = world.begin(new AdminRequest.AcceptLoss(loss.id()));
+        world.run(3_000);
+        assertThat(world.answer(early)).isInstanceOf(AdminResponse.Failed.class);
+        assertThat(leader().assignments.getLast().acceptedLosses()).containsExactly(source);
+
+        long stored = world.begin(new AdminRequest.AcceptLoss(loss.id()));
+        world.run(500);
+        lostMoments = List.of();
+        world.run(3_000);
+        assertThat(world.answer(stored)).isEqualTo(new AdminResponse.Losses(LossListing.NONE));
+    }
+
+    @Test
     void givingUpAWindowWithoutAnArchiveEndsPointInTimeRecovery() {
         world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
         configureArchive(false);
