@@ -7,6 +7,7 @@ import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.ClusterRestore.Entry;
@@ -28,6 +29,7 @@ import dev.stator.storage.archive.objects.WrongKeyException;
 import dev.stator.storage.archive.old.Inventory;
 import dev.stator.storage.archive.old.Moments;
 import dev.stator.storage.archive.old.OldArchive;
+import dev.stator.storage.archive.old.OtherFolders;
 import dev.stator.storage.archive.old.Place;
 import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
@@ -38,8 +40,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -153,7 +157,7 @@ final class ArchiveVerification {
                 archive.resumeCheck(state::isSound, state::noteSound);
                 boolean isSound =
                         wanted == null
-                                ? verify(archive)
+                                ? verify(archive, places, state)
                                 : verifyBackups(wanted, archive, places, state);
                 state.finish();
                 return isSound ? ExitCode.OK : ExitCode.FAILED;
@@ -195,17 +199,37 @@ final class ArchiveVerification {
         }
     }
 
-    private boolean verify(OldArchive archive) throws IOException {
+    /** Returns an inventory that knows what the other epochs have. */
+    private Inventory inventoryOf(
+            OldArchive.View view, Place.Opener places, Predicate<String> isSound, VerifyState state)
+            throws IOException {
+        try (OtherFolders others =
+                new OtherFolders(
+                        new Inventory(view, MEMORY_BYTES, Map.of()).orders(List.of()),
+                        places,
+                        view.old().cluster(),
+                        MEMORY_BYTES,
+                        () -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()))) {
+            others.resumeCheck(isSound, state::noteSound);
+            while (others.step()) {
+                showProgress(others::progress);
+            }
+            return new Inventory(view, MEMORY_BYTES, others.results());
+        }
+    }
+
+    private boolean verify(OldArchive archive, Place.Opener places, VerifyState state)
+            throws IOException {
         archive.readAgain(true);
         return read(
                 archive,
                 view -> {
-                    Inventory inventory = new Inventory(view, MEMORY_BYTES);
+                    Inventory inventory = inventoryOf(view, places, state::isSound, state);
                     return report(inventory.plan(Optional.empty(), List.of()), inventory);
                 });
     }
 
-    private boolean report(Plan plan, Inventory inventory) {
+    private boolean report(Plan plan, Inventory inventory) throws IOException {
         ClusterRestore.Summary summary = plan.summary();
         say(
                 "archive   %s, cluster %s, last written %s"
@@ -226,12 +250,11 @@ final class ArchiveVerification {
                 case OldBackup old -> {
                     if (entry.state() == State.LEFT_OUT) {
                         state = "left out";
-                    } else if (!placeOf(old).equals(summary.old())) {
-                        state = "elsewhere";
                     }
                     what = nameOf(entry) + (entry.detail().isEmpty() ? "" : ": " + entry.detail());
                 }
                 case OldTable(var _, TableRecord record) -> {
+                    isSound &= reportLosses(entry, inventory.lossesOf(record));
                     Moments moments = inventory.momentsOf(record);
                     if (entry.state() == State.LEFT_OUT) {
                         state = "left out";
@@ -265,6 +288,27 @@ final class ArchiveVerification {
         return isSound;
     }
 
+    /** Returns whether there is none. */
+    private boolean reportLosses(Entry table, List<Loss> losses) {
+        for (Loss loss : losses) {
+            say(
+                    ROW.formatted(
+                            "lost",
+                            table.accountId(),
+                            "table %s from %s to %s: %s"
+                                    .formatted(
+                                            table.tableName(),
+                                            Instant.ofEpochMilli(
+                                                    TimeUnit.MICROSECONDS.toMillis(
+                                                            loss.fromMicros())),
+                                            Instant.ofEpochMilli(
+                                                    TimeUnit.MICROSECONDS.toMillis(
+                                                            loss.toMicros())),
+                                            loss.cause())));
+        }
+        return losses.isEmpty();
+    }
+
     private static OldEpoch placeOf(OldBackup old) {
         return old.backup().moment().flatMap(TableMoment::old).orElseThrow();
     }
@@ -284,7 +328,8 @@ final class ArchiveVerification {
             String wanted, OldArchive archive, Place.Opener places, VerifyState saved)
             throws IOException {
         List<OldBackup> chosen =
-                read(archive, view -> new Inventory(view, MEMORY_BYTES).backups()).stream()
+                read(archive, view -> inventoryOf(view, places, _ -> true, saved).backups())
+                        .stream()
                         .filter(old -> isNamed(old.backup(), wanted))
                         .toList();
         if (chosen.isEmpty()) {
@@ -297,13 +342,20 @@ final class ArchiveVerification {
         boolean isSound = true;
         for (OldBackup old : chosen) {
             Entry entry = old.entry();
-            String state = entry.state() == State.LEFT_OUT ? "left out" : "whole";
+            String state =
+                    entry.state() == State.LEFT_OUT
+                            ? "left out"
+                            : entry.state() == State.LOST ? "lost" : "whole";
             String detail = entry.detail();
             try {
                 detail =
-                        entry.state() == State.LEFT_OUT
+                        entry.state() != State.READY
                                 ? detail
-                                : readItems(old, archive, places, saved);
+                                : readItems(old, archive, places, saved)
+                                        + old.backup()
+                                                .shortfall()
+                                                .map(text -> "; " + text)
+                                                .orElse("");
             } catch (NotRestorableException e) {
                 state = "lost";
                 detail = e.getMessage();

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * stores nothing. An action that waits here is not run if the tenure ends first.
  */
 public final class ArchiveAdmin {
-    private static final long ACCEPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long ACCEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     private final AdminContext context;
     private final Optional<ArchiveControl> control;
@@ -185,10 +185,13 @@ public final class ArchiveAdmin {
                             .accept(
                                     table,
                                     () ->
-                                            settleUntil(
-                                                    () -> !present.hasLost(table),
+                                            settle(
                                                     ACCEPT_NANOS,
-                                                    then));
+                                                    () ->
+                                                            settleUntil(
+                                                                    () -> !present.hasLost(table),
+                                                                    ACCEPT_NANOS,
+                                                                    then)));
                 },
                 () -> context.next(then));
     }

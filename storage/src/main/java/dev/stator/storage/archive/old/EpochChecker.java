@@ -24,7 +24,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,8 @@ final class EpochChecker implements AutoCloseable {
 
     private final Setup setup;
     private final Set<String> sound = new HashSet<>();
+    private Predicate<String> wasSound = sound::contains;
+    private Consumer<String> onSound = sound::add;
     private volatile Wanted wanted;
     private volatile EpochCheck result = EpochCheck.NONE;
     private Wanted begun;
@@ -90,6 +94,12 @@ final class EpochChecker implements AutoCloseable {
         this.setup = setup;
         wanted = new Wanted(order, demand);
         begun = wanted;
+    }
+
+    /** See {@link OldArchive#resumeCheck}. */
+    void resumeCheck(Predicate<String> earlier, Consumer<String> found) {
+        wasSound = wasSound.or(earlier);
+        onSound = onSound.andThen(found);
     }
 
     /** Returns whether that is news. */
@@ -236,7 +246,7 @@ final class EpochChecker implements AutoCloseable {
         }
         readsParts = result.contents().isPresent();
         archive = setup.open(where);
-        archive.resumeCheck(sound::contains, sound::add);
+        archive.resumeCheck(wasSound, onSound);
         archive.readAgain(readsParts);
     }
 

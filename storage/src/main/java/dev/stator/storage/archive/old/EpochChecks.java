@@ -53,10 +53,13 @@ public final class EpochChecks implements AutoCloseable {
     }
 
     /** Returns what the last whole check of an epoch has found. */
-    Optional<EpochCheck.Found> found(OldEpoch old) {
+    Optional<EpochCheck> resultOf(OldEpoch old) {
         return checkers.values().stream()
-                .flatMap(checker -> checker.result().found().stream())
-                .filter(found -> found.where().equals(old) && found.isChecked())
+                .map(EpochChecker::result)
+                .filter(result ->
+                        result.found()
+                                .filter(found -> found.where().equals(old) && found.isChecked())
+                                .isPresent())
                 .findFirst();
     }
 

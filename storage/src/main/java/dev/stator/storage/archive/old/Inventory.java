@@ -1,22 +1,30 @@
 package dev.stator.storage.archive.old;
 
+import dev.stator.core.autoadmin.archive.EpochHistory;
+import dev.stator.core.autoadmin.archive.Verdict;
+import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldBackup;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
 import dev.stator.core.autoadmin.context.OldArchivePort.Planned;
 import dev.stator.core.autoadmin.records.BackupRecords;
+import dev.stator.core.autoadmin.records.EarlierEpoch;
+import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.transactions.TransactionLedger;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ClusterRestore.Entry;
 import dev.stator.core.wire.ClusterRestore.State;
 import dev.stator.core.wire.ClusterRestore.Summary;
 import dev.stator.model.Item;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableDescriptor;
@@ -25,7 +33,6 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
-import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
@@ -45,6 +52,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the tables and backups of an old archive, by the records of its system group, and says
@@ -59,7 +68,8 @@ public final class Inventory {
     private final OldArchive.View view;
     private final ArchiveReader reader;
     private final Map<TableId, TableHistory> histories = new HashMap<>();
-    private final Map<OldEpoch, Boolean> gone = new HashMap<>();
+    private final Map<EpochCheck.Id, EpochCheck> checks;
+    private @Nullable EpochHistory history;
 
     /** The moments at which the records of the tables are known. */
     private final Moments system;
@@ -73,7 +83,12 @@ public final class Inventory {
         }
     }
 
-    public Inventory(OldArchive.View view, long memoryBytes) {
+    /**
+     * @param checks the results for {@link #orders}. A backup whose epoch has none is lost
+     */
+    public Inventory(
+            OldArchive.View view, long memoryBytes, Map<EpochCheck.Id, EpochCheck> checks) {
+        this.checks = checks;
         this.view = view;
         this.reader = new ArchiveReader(view.epoch(), memoryBytes);
         view.manifest().tables().forEach(table -> histories.put(table.id(), table));
@@ -116,7 +131,10 @@ public final class Inventory {
                             .formatted(
                                     Instant.ofEpochMilli(at),
                                     Instant.ofEpochMilli(system.latestMillis()),
-                                    causes()));
+                                    causes()
+                                            + earlierEpochs(at, at)
+                                                    .map(note -> "; " + note)
+                                                    .collect(Collectors.joining())));
         }
         SortedMap<String, Planned> tables = new TreeMap<>();
         for (TableRecord record : chosen(tablesAt(at), names)) {
@@ -138,7 +156,13 @@ public final class Inventory {
                 .forEach(entries::add);
         checkFound(names, entries);
         return new Plan(
-                new Summary(view.old(), at, view.writtenMillis(), damage(newest), view.notes()),
+                new Summary(
+                        view.old(),
+                        at,
+                        view.writtenMillis(),
+                        damage(newest),
+                        Stream.concat(view.notes().stream(), earlierEpochs(atMillis.orElse(0L), at))
+                                .toList()),
                 entries);
     }
 
@@ -162,24 +186,97 @@ public final class Inventory {
                 SystemItems::decodeTable);
     }
 
-    /**
-     * Returns the backups by their newest records, whatever moment a plan has. The archive has the
-     * record with its moment before a backup is called available.
-     */
-    public List<OldBackup> backups() throws IOException {
+    /** Reads the newest records of a range, whatever moment a plan has. */
+    private <T> List<T> newest(KeyRange range, Function<Item, T> decode) throws IOException {
         reader.refresh();
         Optional<ArchiveReader.Lsns> lsns = reader.lsnsOf(GroupId.SYSTEM);
         if (lsns.isEmpty() && system.isEmpty()) {
             throw new NotInArchiveException(
-                    "the archive has no moment of the list of backups" + causes());
+                    "the archive has no moment of the list of tables and backups" + causes());
         }
-        ArchivedItems items =
+        return all(
                 lsns.isPresent()
-                        ? reader.atLsn(GroupId.SYSTEM, BackupRecords.RANGE, lsns.get().reached())
-                        : reader.at(
-                                TableId.NONE,
-                                BackupRecords.RANGE,
-                                Moments.microsOf(system.latestMillis()));
+                        ? reader.atLsn(GroupId.SYSTEM, range, lsns.get().reached())
+                        : reader.at(TableId.NONE, range, Moments.microsOf(system.latestMillis())),
+                decode);
+    }
+
+    private EpochHistory history() throws IOException {
+        if (history == null) {
+            long epoch = view.old().epoch();
+            List<EarlierEpoch> earlier =
+                    newest(
+                                    new KeyRange(EpochRecord.KEY, EpochRecord.KEY.next()),
+                                    EpochRecord::decode)
+                            .stream()
+                            .flatMap(record -> record.earlier().stream())
+                            .takeWhile(each -> each.epoch() != epoch)
+                            .toList();
+            history =
+                    new EpochHistory(
+                            EpochRecord.NONE
+                                    .begunBy(epoch, 0, "")
+                                    .with(EarlierEpoch.Seen.NEVER, earlier),
+                            List.of(view.old().place()),
+                            checks);
+        }
+        return history;
+    }
+
+    /** Returns the other epochs that the windows need, and the backups of the named tables. */
+    public List<EpochCheck.Order> orders(List<String> names) throws IOException {
+        return history()
+                .orders(
+                        newest(BackupRecords.RANGE, BackupRecords::decode).stream()
+                                .filter(backup -> isChosen(backup.table(), names))
+                                .flatMap(backup -> backup.moment().stream())
+                                .toList(),
+                        view.writtenMillis());
+    }
+
+    /** Names the earlier epochs that have some of these moments. */
+    private Stream<String> earlierEpochs(long fromMillis, long toMillis) throws IOException {
+        return history().record().earlier().stream()
+                .filter(each ->
+                        !each.hasExpired(view.writtenMillis())
+                                && each.sinceMillis() <= toMillis
+                                && Moments.microsOf(Math.max(fromMillis, each.sinceMillis()))
+                                        <= each.untilMicros())
+                .map(each ->
+                        "the moments from %s to %s were archived in %s, with --epoch %s"
+                                .formatted(
+                                        Instant.ofEpochMilli(each.sinceMillis()),
+                                        Instant.ofEpochMilli(
+                                                TimeUnit.MICROSECONDS.toMillis(each.untilMicros())),
+                                        each.seen().place(),
+                                        Epoch.digits(each.epoch())));
+    }
+
+    /**
+     * Returns the moments that earlier epochs have lost of a table's window, or that were not read.
+     */
+    public List<Loss> lossesOf(TableRecord record) throws IOException {
+        // Unlike a cluster, a single look cannot wait for a store.
+        Map<EpochCheck.Id, EpochCheck> ended = new HashMap<>(checks);
+        ended.replaceAll((_, check) ->
+                check.isComplete()
+                        ? check
+                        : new EpochCheck(
+                                Optional.of(new EpochCheck.Missing(check.error())), "", 0));
+        EpochHistory all = new EpochHistory(history().record(), history().places(), ended);
+        Optional<Window> present =
+                Optional.ofNullable(histories.get(record.id())).flatMap(table -> table.window(0));
+        long fromMicros = EpochHistory.promisedMicros(record.table(), view.writtenMillis());
+        return all.record().earlier().stream()
+                .flatMap(earlier -> all.losses(earlier, record.id(), present, fromMicros).stream())
+                .toList();
+    }
+
+    /**
+     * Returns the backups by their newest records. The archive has the record with its moment
+     * before a backup is called available.
+     */
+    public List<OldBackup> backups() throws IOException {
         Set<Pin> whole = new HashSet<>();
         histories
                 .values()
@@ -187,36 +284,28 @@ public final class Inventory {
                         table.wholePins()
                                 .forEach(micros -> whole.add(new Pin(table.id(), micros))));
         List<OldBackup> backups = new ArrayList<>();
-        for (Backup backup : all(items, BackupRecords::decode)) {
-            if (!backup.hasFailed()) {
+        for (Backup backup : newest(BackupRecords.RANGE, BackupRecords::decode)) {
+            if (!backup.isGone()) {
                 backups.add(planned(backup, whole));
             }
         }
         return backups;
     }
 
-    /** Returns whether another epoch should lie in the same place, and has no manifest there. */
-    private boolean isGone(OldEpoch other) throws IOException {
-        if (other.place().equals(view.old().place()) && !gone.containsKey(other)) {
-            Epoch epoch =
-                    new Epoch(
-                            view.epoch().store(),
-                            view.epoch().seal(),
-                            other.cluster(),
-                            other.epoch());
-            gone.put(other, new Manifests(epoch).numbersAbove(0).isEmpty());
-        }
-        return gone.getOrDefault(other, false);
-    }
-
     private OldBackup planned(Backup backup, Set<Pin> whole) throws IOException {
         TableMoment moment = backup.moment().orElse(null);
         if (moment == null) {
-            return planned(backup, State.LEFT_OUT, BEING_CREATED);
+            return backup.state() instanceof Backup.Lost lost
+                    ? planned(backup, State.LOST, lost.cause())
+                    : planned(backup, State.LEFT_OUT, BEING_CREATED);
         }
         OldEpoch here = view.old();
+        EpochCheck check = history().checkOf(moment);
         OldEpoch place =
-                moment.old().orElse(new OldEpoch(here.place(), here.cluster(), moment.epoch()));
+                check.found()
+                        .map(EpochCheck.Found::where)
+                        .or(moment::old)
+                        .orElse(new OldEpoch(here.place(), here.cluster(), moment.epoch()));
         Backup adopted =
                 backup.in(
                         new Backup.Available(
@@ -227,25 +316,32 @@ public final class Inventory {
         if (backup.isCreating()) {
             return planned(backup, State.LEFT_OUT, BEING_CREATED);
         }
-        if (!place.equals(here) && isGone(place)) {
-            return planned(
-                    adopted,
-                    State.LOST,
-                    "its folder %s/%s was deleted, or stayed in the archive's former place"
-                            .formatted(place.cluster(), Epoch.digits(place.epoch())));
-        }
         if (!place.equals(here)) {
-            return planned(
-                    adopted,
-                    State.READY,
-                    "it lies in %s, cluster %s, epoch %s"
-                            .formatted(
-                                    place.place(), place.cluster(), Epoch.digits(place.epoch())));
+            return switch (history().verdict(moment)) {
+                case Verdict.Whole _ ->
+                        planned(
+                                adopted,
+                                State.READY,
+                                "it lies in %s, cluster %s, epoch %s"
+                                        .formatted(
+                                                place.place(),
+                                                place.cluster(),
+                                                Epoch.digits(place.epoch())));
+                case Verdict.Lost(String cause) -> planned(adopted, State.LOST, cause);
+                case Verdict.Unchecked _ ->
+                        planned(
+                                adopted,
+                                State.LOST,
+                                check.error().isEmpty()
+                                        ? "it was not read; try again"
+                                        : check.error());
+            };
         }
         TableHistory history = histories.get(moment.table());
         // A deleted backup loses its pin before the archive hears that its record is gone.
         boolean isDeleted =
-                view.damage().isEmpty()
+                !backup.isLost()
+                        && view.damage().isEmpty()
                         && (history == null || !history.pins().contains(moment.atMicros()));
         return isDeleted
                 ? planned(adopted, State.LEFT_OUT, "it was being deleted")
@@ -266,7 +362,9 @@ public final class Inventory {
                         Optional.of(backup.name()),
                         atMillis,
                         state,
-                        detail),
+                        Stream.concat(Stream.of(detail), backup.shortfall().stream())
+                                .filter(text -> !text.isEmpty())
+                                .collect(Collectors.joining("; "))),
                 backup);
     }
 

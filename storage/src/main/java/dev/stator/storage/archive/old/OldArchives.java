@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -47,6 +48,9 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
 
     private final SequencedMap<Query, Asked> queries = new LinkedHashMap<>();
 
+    /** The other epochs that the backups of queries need. Only the stepping thread uses it. */
+    private final Map<Asked, OtherFolders> folders = new LinkedHashMap<>();
+
     /** An open archive. But for the volatile fields, only the stepping thread uses it. */
     private static final class Open {
         final OldArchive archive;
@@ -55,6 +59,14 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         int failures;
         long failedMicros;
         long reads;
+
+        /** What the checks had found when a job last asked. */
+        volatile Optional<EpochCheck> check = Optional.empty();
+
+        /** Whether an object that the view does without may be back. */
+        volatile boolean isOutdated;
+
+        boolean isRenewed;
 
         /** The command for which the archive was last read anew. */
         @Nullable Long run;
@@ -127,7 +139,15 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
      */
     OldArchive viewed(OldEpoch old) throws IOException {
         Open open = open(old);
-        if (open.archive.view().isEmpty()) {
+        Optional<EpochCheck> check = checks.resultOf(old);
+        if (!check.equals(open.check)) {
+            open.check = check;
+            if (open.archive.view().filter(view -> !view.damage().isEmpty()).isPresent()) {
+                open.isOutdated = true;
+                wake.run();
+            }
+        }
+        if (open.archive.view().isEmpty() || open.isOutdated) {
             IOException failure = open.failure;
             throw new IOException(
                     "the archive %s: %s"
@@ -201,6 +221,16 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     private boolean step(Open open) {
+        if (open.isOutdated && open.archive.isCurrent()) {
+            if (open.isRenewed) {
+                open.isOutdated = false;
+                open.isRenewed = false;
+            } else if (askedNow().stream().noneMatch(asked -> asked.survey instanceof Reading)) {
+                open.isRenewed = true;
+                open.run = null;
+                open.archive.readAgain(false);
+            }
+        }
         long nowMicros = clock.getAsLong();
         if (open.archive.isCurrent()
                 || (open.failure != null
@@ -263,8 +293,26 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
             return false;
         }
         try {
+            OldArchive.View view = open.archive.view().orElseThrow();
+            OtherFolders others = folders.get(asked);
+            if (others == null) {
+                List<EpochCheck.Order> ofBackups =
+                        new Inventory(view, memoryBytes / 2, Map.of())
+                                .orders(asked.query.tables()).stream()
+                                        .filter(order -> !order.pins().isEmpty())
+                                        .toList();
+                others =
+                        new OtherFolders(
+                                ofBackups, places, view.old().cluster(), memoryBytes, clock);
+                others.resumeCheck(_ -> !asked.query.checks(), _ -> {});
+                folders.put(asked, others);
+            }
+            if (others.step()) {
+                asked.survey = new Reading(others.progress());
+                return true;
+            }
             asked.survey =
-                    new Inventory(open.archive.view().orElseThrow(), memoryBytes / 2)
+                    new Inventory(view, memoryBytes / 2, others.results())
                             .plan(asked.query.atMillis(), asked.query.tables());
             return false;
         } catch (IOException e) {
@@ -283,6 +331,13 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     }
 
     private void closeUnused() throws IOException {
+        List<Asked> asked = askedNow();
+        for (var each : new LinkedHashMap<>(folders).entrySet()) {
+            if (!asked.contains(each.getKey())) {
+                folders.remove(each.getKey());
+                each.getValue().close();
+            }
+        }
         for (Open open : takeUnused(clock.getAsLong())) {
             open.archive.close();
         }
