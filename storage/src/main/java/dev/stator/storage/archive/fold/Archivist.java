@@ -107,8 +107,9 @@ public final class Archivist {
     }
 
     /**
-     * Goes on from the latest manifest that is sound. What only a damaged one had shows as missing
-     * objects and holes.
+     * Goes on from the latest manifest that is sound. What only a damaged one of version 1 had
+     * shows as missing objects and holes. Where both objects of a later version are bad, the epoch
+     * is left as it is, so that they count when they are put back.
      */
     private boolean open(long nowMicros) throws IOException {
         Manifests manifests = new Manifests(epoch);
@@ -124,6 +125,8 @@ public final class Archivist {
         }
         if (latest == null) {
             refusal = "none of its manifests is sound: " + damage.getFirst();
+        } else if (!damage.isEmpty() && latest.head().version() >= 2) {
+            refusal = "its latest manifest cannot be read: " + damage.getFirst();
         } else if (!numbers.isEmpty() && !claim.knownTokens().contains(latest.head().token())) {
             refusal =
                     "its manifest %d is of a tenure that this cluster does not know"

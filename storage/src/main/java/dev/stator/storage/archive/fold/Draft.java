@@ -7,11 +7,9 @@ import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.core.wire.FeatureLevel;
-import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
-import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.Damage;
 import dev.stator.storage.archive.layer.Layer;
-import dev.stator.storage.archive.layer.LayerKey;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Finding;
 import dev.stator.storage.archive.manifest.Manifest;
@@ -24,11 +22,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +41,9 @@ final class Draft {
     private final NavigableMap<TableId, DraftTable> tables = new TreeMap<>();
     private final Findings findings;
     private final RetentionClock retention;
+
+    /** See {@link DamagedParts}. It is that of the last manifest. */
+    private final Set<Layer.Id> quarantined = new HashSet<>();
 
     /** The number of the manifest that this one follows. */
     private long number;
@@ -139,6 +140,8 @@ final class Draft {
             }
         }
         tables.values().forEach(table -> table.age(retentionMicros(), options.slackMicros()));
+        quarantined.clear();
+        tables.values().forEach(table -> quarantined.addAll(DamagedParts.review(table, level)));
         findings.closeIf(this::isOver);
         isChanged = false;
         number++;
@@ -214,6 +217,9 @@ final class Draft {
                 isChanged = true;
             }
             isChanged |= table.pin(pins.getOrDefault(table.id(), List.of()));
+            if (assignment.acceptedLosses().contains(table.id())) {
+                isChanged |= table.doubts().accept();
+            }
             for (Contradiction contradiction : assignment.contradictions()) {
                 DraftChain chain = table.find(contradiction.group());
                 if (chain != null) {
@@ -245,8 +251,16 @@ final class Draft {
         return layers;
     }
 
+    /** Returns the layers that are not quarantined. */
+    List<Layer> mergeable() {
+        return layers.stream().filter(layer -> !quarantined.contains(layer.id())).toList();
+    }
+
+    /**
+     * Leaves quarantined layers out, so that damage does not make the bound of size end windows.
+     */
     long sizeBytes() {
-        return layers.stream().mapToLong(Layer::sizeBytes).sum();
+        return mergeable().stream().mapToLong(Layer::sizeBytes).sum();
     }
 
     /** The token keeps apart the layers of archivists that go on from one manifest. */
@@ -295,38 +309,20 @@ final class Draft {
         fullMergeMicros = beganMicros;
     }
 
-    /**
-     * Takes a missing or altered part out of its layer, and takes back the moments that need it.
-     * Returns whether a layer had an object of that name.
-     */
-    boolean lose(Epoch epoch, BadObject bad) {
-        for (Layer layer : layers) {
-            for (int i = 0; i < layer.parts().size(); i++) {
-                if (epoch.nameOf(layer.id(), layer.parts().get(i).number()).equals(bad.name())) {
-                    lose(layer, i);
-                    found(bad.kind(), bad.detail(), true);
-                    return true;
-                }
-            }
+    /** Notes what a check of the part at an index has found. */
+    void checked(Layer.Id id, int index, Optional<Damage> damage) {
+        Layer layer = Objects.requireNonNull(layer(id));
+        Layer.Part before = layer.parts().get(index);
+        if (damage.map(Damage::lost).equals(before.damage().map(Damage::lost))) {
+            return;
         }
-        return false;
-    }
-
-    private void lose(Layer layer, int index) {
-        Layer.Part part = layer.parts().get(index);
-        for (DraftTable table : tables.values()) {
-            TableId id = table.id();
-            Predicate<KeyRange> isAffected =
-                    range ->
-                            layer.mayHold(
-                                    index,
-                                    LayerKey.of(id, range.from()),
-                                    LayerKey.endOf(id, range));
-            if (isAffected.test(KeyRange.ALL)) {
-                table.distrust(isAffected, part.oldestMicros());
-            }
-        }
-        put(layer.without(part));
+        tables.values().forEach(table -> DamagedParts.note(table, id, before, damage));
+        put(layer.with(index, damage));
+        damage.ifPresent(bad ->
+                found(
+                        bad.isMissing() ? Kind.OBJECT_MISSING : Kind.OBJECT_ALTERED,
+                        bad.cause(),
+                        !bad.lost().isEmpty()));
     }
 
     // ---- Findings

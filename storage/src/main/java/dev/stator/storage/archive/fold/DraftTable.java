@@ -35,6 +35,7 @@ final class DraftTable {
     private List<Long> pins = List.of();
     private final List<FrozenPin> frozen = new ArrayList<>();
     private final List<Span> ended = new ArrayList<>();
+    private final DraftDoubts doubts = new DraftDoubts();
     private final NavigableMap<GroupId, DraftChain> chains = new TreeMap<>();
 
     /** When the table came back into the archive; entries from before were not spooled. */
@@ -57,6 +58,7 @@ final class DraftTable {
         pins = table.pins();
         frozen.addAll(table.frozen());
         ended.addAll(table.ended());
+        doubts.all().addAll(table.doubts());
         table.chains().forEach(chain -> chains.put(chain.group(), new DraftChain(chain)));
     }
 
@@ -69,7 +71,8 @@ final class DraftTable {
                 pins,
                 frozen,
                 ended,
-                chains.values().stream().map(DraftChain::toChain).toList());
+                chains.values().stream().map(DraftChain::toChain).toList(),
+                doubts.all());
     }
 
     TableId id() {
@@ -90,6 +93,10 @@ final class DraftTable {
 
     boolean isPinned() {
         return !pins.isEmpty();
+    }
+
+    DraftDoubts doubts() {
+        return doubts;
     }
 
     Collection<DraftChain> chains() {
@@ -176,6 +183,7 @@ final class DraftTable {
         chain.begin(
                 new Span(base.range(), Rank.ofBase(base.lsn()), base.validFromMicros(), 0),
                 base.lsn());
+        doubts.rebased(Objects.requireNonNull(chain.span()));
         handOver(chain);
     }
 
@@ -276,7 +284,7 @@ final class DraftTable {
         if (!added.isEmpty()) {
             // While another partition can still get the rest of a transaction, the moment needs
             // this part.
-            List<Long> whole = toHistory().wholePins();
+            List<Long> whole = toHistory().without(List.of()).wholePins();
             added.stream().filter(pin -> whole.contains(pin.micros())).forEach(frozen::add);
         }
     }
@@ -323,7 +331,7 @@ final class DraftTable {
 
     /** Returns whether no pin waits for its moment. */
     boolean hasWholePins() {
-        return toHistory().wholePins().equals(pins);
+        return toHistory().without(List.of()).wholePins().equals(pins);
     }
 
     /**

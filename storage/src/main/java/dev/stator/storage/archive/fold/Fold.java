@@ -62,7 +62,7 @@ final class Fold {
         while (objects < OBJECTS_PER_STEP_MAX
                 && readBytes < READ_FACTOR * options.bufferBytes()
                 && !isFull()) {
-            LogObjectName name = reading != null ? reading.name() : logs.next();
+            LogObjectName name = reading != null ? reading.name() : logs.next(draft.nowMicros());
             if (name == null) {
                 break;
             }
@@ -71,7 +71,10 @@ final class Fold {
                 readBytes += read(name);
             } catch (IOException e) {
                 reading = null;
-                skip(name, BadObject.of(e));
+                BadObject bad = BadObject.of(e);
+                if (logs.givesUp(name, draft.nowMicros(), options.holeWaitMicros() / 2)) {
+                    skip(name, bad);
+                }
             }
         }
         return objects > 0;
@@ -93,6 +96,7 @@ final class Fold {
             ArchiveRecord record = records.next();
             if (record == null) {
                 reading = null;
+                logs.readWell(name);
                 done(name);
                 break;
             }
@@ -246,7 +250,7 @@ final class Fold {
         try {
             draft.put(
                     buffer.writeTo(
-                            new LayerWriter(epoch.quick(), id, options.partBytes()),
+                            new LayerWriter(epoch.quick(), id, options.partBytes(), draft.level()),
                             draft.nowMicros()));
             writing = null;
         } catch (DamagedObjectException e) {

@@ -4,7 +4,9 @@ import dev.stator.core.wire.ArchiveAssignment.Vouched;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.layer.Damage;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.objects.ObjectStore;
@@ -14,14 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the manifest that an archivist would have published next, for a cluster that may be gone.
- * It takes bad parts out of the layers, and folds the log objects that no manifest has. No node can
- * vouch for those, so it lists them. It creates layers in the epoch's store, and deletes nothing.
+ * It notes damaged parts, and folds the log objects that no manifest has. No node can vouch for
+ * those, so it lists them. It creates layers in the epoch's store, and deletes nothing.
  */
 public final class LastFold {
     /** Nothing merges the new layers, and a reader holds a block of each. */
@@ -53,7 +56,7 @@ public final class LastFold {
             Manifest.Head head,
             long memoryBytes,
             Predicate<LogObjectName> belongs) {
-        ArchivistOptions options = ArchivistOptions.of(memoryBytes);
+        ArchivistOptions options = ArchivistOptions.of(memoryBytes).withHoleWait(0);
         this.epoch = epoch;
         this.published = published;
         this.belongs = belongs;
@@ -65,13 +68,9 @@ public final class LastFold {
         fold = new Fold(epoch, options, draft, logs, new Trash(epoch, draft));
     }
 
-    /**
-     * Takes back the moments that need a missing or altered part. Other objects are ignored.
-     *
-     * @throws IOException the given one, if it says nothing about an object
-     */
-    public void lose(IOException bad) throws IOException {
-        var _ = draft.lose(epoch, BadObject.of(bad));
+    /** Notes what a check of the part at an index has found. */
+    public void checked(Layer.Id layer, int index, Optional<Damage> damage) {
+        draft.checked(layer, index, damage);
     }
 
     /** Does a bounded piece of work, and returns whether there is more. It can be repeated. */

@@ -5,6 +5,7 @@ import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.log.LogObjectName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class LogObjects {
     /** Nodes that report no more are forgotten beyond this number. */
     private static final int NODES_MAX = 1024;
+
+    private static final long RETRY_MICROS = TimeUnit.SECONDS.toMicros(1);
 
     private final String cluster;
 
@@ -34,6 +38,17 @@ final class LogObjects {
     private final Map<NodeId, List<Uploaded>> inherited = new HashMap<>();
 
     private NodeId lastNode = new NodeId(0, 0);
+
+    /** The nodes whose last object that was read is missing or altered. */
+    private final Map<NodeId, BadReads> badReads = new HashMap<>();
+
+    /**
+     * @param count of the reads of this object
+     * @param sinceMicros since when no object of the node has read well
+     * @param isPaused whether the next read waits
+     */
+    private record BadReads(
+            LogObjectName name, int count, long sinceMicros, long lastMicros, boolean isPaused) {}
 
     LogObjects(String cluster, List<Folded> published) {
         this.cluster = cluster;
@@ -116,13 +131,45 @@ final class LogObjects {
                 .orElse(0);
     }
 
+    /**
+     * Notes a bad read, and returns whether the object is taken for lost. Until then the other
+     * nodes go on, and it is read again.
+     */
+    boolean givesUp(LogObjectName name, long nowMicros, long waitMicros) {
+        BadReads last =
+                badReads.getOrDefault(name.node(), new BadReads(name, 0, nowMicros, 0, false));
+        int count = last.name().equals(name) ? last.count() + 1 : 1;
+        boolean hasWaited =
+                mayBeDeleted(name) || Math.abs(nowMicros - last.sinceMicros()) >= waitMicros;
+        badReads.put(
+                name.node(),
+                new BadReads(
+                        name,
+                        count,
+                        last.sinceMicros(),
+                        nowMicros,
+                        count >= Epoch.READS && !hasWaited));
+        return count >= Epoch.READS && hasWaited;
+    }
+
+    void readWell(LogObjectName name) {
+        badReads.remove(name.node());
+    }
+
+    private boolean isPaused(NodeId node, long nowMicros) {
+        BadReads bad = badReads.get(node);
+        return bad != null
+                && bad.isPaused()
+                && Math.abs(nowMicros - bad.lastMicros()) < RETRY_MICROS;
+    }
+
     /** Returns the object to fold next, or null if there is none. */
-    @Nullable LogObjectName next() {
+    @Nullable LogObjectName next(long nowMicros) {
         for (var nodes :
                 List.of(vouched.tailMap(lastNode, false), vouched.headMap(lastNode, true))) {
             for (var node : nodes.entrySet()) {
                 LogObjectName name = firstUnfolded(node.getKey(), node.getValue());
-                if (name != null) {
+                if (name != null && !isPaused(name.node(), nowMicros)) {
                     lastNode = name.node();
                     return name;
                 }

@@ -36,6 +36,7 @@ final class Merge {
     private final List<Layer> inputs;
     private final long inputBytes;
     private final boolean isFull;
+    private final boolean dropsDeletes;
     private final long beganMicros;
     private final int partBytes;
     private final MergedLayers versions;
@@ -59,11 +60,12 @@ final class Merge {
         this.id = draft.newLayerId();
         this.inputs = List.copyOf(inputs);
         this.inputBytes = inputs.stream().mapToLong(Layer::sizeBytes).sum();
-        this.isFull = inputs.size() == draft.layers().size();
+        this.isFull = inputs.size() == draft.mergeable().size();
+        this.dropsDeletes = inputs.size() == draft.layers().size();
         this.beganMicros = draft.nowMicros();
         this.partBytes = partBytes;
         versions = new MergedLayers(epoch, inputs, partBytes);
-        writer = new LayerWriter(epoch, id, partBytes);
+        writer = new LayerWriter(epoch, id, partBytes, draft.level());
         for (TableHistory history : draft.histories()) {
             if (history.retention().exceededBytes() == 0 || !history.pins().isEmpty()) {
                 tables.put(history.id(), history);
@@ -133,7 +135,7 @@ final class Merge {
             writer.add(held.key(), held.rank(), held.timestampMicros(), Bytes.EMPTY);
             held = null;
         }
-        if (isFull && version.isDelete() && thinning.hasAllBelow(version.rank())) {
+        if (dropsDeletes && version.isDelete() && thinning.hasAllBelow(version.rank())) {
             held = new Delete(key, version.rank(), version.timestampMicros());
             return false;
         }

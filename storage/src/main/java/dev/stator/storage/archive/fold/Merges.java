@@ -1,7 +1,10 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.manifest.Doubt;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,20 +57,14 @@ final class Merges {
     /** The merge that the bound of size waits for. */
     private @Nullable Merge urgent;
 
-    /** Is told of each merge that ends. */
-    private final Consumer<Merge> onMerged;
+    private final ObjectCheck check;
 
-    Merges(
-            Epoch epoch,
-            ArchivistOptions options,
-            Draft draft,
-            Trash trash,
-            Consumer<Merge> onMerged) {
+    Merges(Epoch epoch, ArchivistOptions options, Draft draft, Trash trash, ObjectCheck check) {
         this.epoch = epoch;
         this.options = options;
         this.draft = draft;
         this.trash = trash;
-        this.onMerged = onMerged;
+        this.check = check;
         this.sizeBound = new SizeBound(draft, options.sizeBoundBytes());
     }
 
@@ -88,7 +85,7 @@ final class Merges {
     private List<Layer> idleLayers() {
         Set<Layer.Id> busy = new HashSet<>();
         running.forEach(merge -> merge.inputs().forEach(layer -> busy.add(layer.id())));
-        return draft.layers().stream()
+        return draft.mergeable().stream()
                 .filter(layer -> !busy.contains(layer.id()))
                 .sorted(Comparator.comparingLong(Layer::sizeBytes))
                 .toList();
@@ -96,7 +93,7 @@ final class Merges {
 
     /** Returns whether there was something to merge. */
     boolean step() throws IOException {
-        running.stream().filter(this::hasLostPart).toList().forEach(this::abort);
+        running.stream().filter(this::isOutdated).toList().forEach(this::abort);
         choose();
         if (running.isEmpty()) {
             return false;
@@ -110,19 +107,24 @@ final class Merges {
         } catch (IOException e) {
             BadObject bad = BadObject.of(e);
             abort(merge);
-            if (!draft.lose(epoch, bad)) {
+            if (!check.findsNews(bad.name())) {
                 throw e;
             }
         }
         return true;
     }
 
-    private boolean hasLostPart(Merge merge) {
+    /**
+     * A merge passes over lost keys, so it must not go on when a part has been damaged or put back.
+     */
+    private boolean isOutdated(Merge merge) {
+        List<Layer> present = draft.mergeable();
         return merge.inputs().stream()
-                .anyMatch(input -> {
-                    Layer present = draft.layer(input.id());
-                    return present == null || present.parts().size() != input.parts().size();
-                });
+                .anyMatch(input ->
+                        present.stream()
+                                .noneMatch(layer ->
+                                        layer.id().equals(input.id())
+                                                && layer.parts().equals(input.parts())));
     }
 
     private void abort(Merge merge) {
@@ -134,13 +136,15 @@ final class Merges {
     private void choose() {
         if (urgent == null && sizeBound.needsMerge()) {
             List.copyOf(running).forEach(this::abort);
-            urgent = begin(epoch, draft.layers());
+            urgent = begin(epoch, draft.mergeable());
             return;
         }
         List<Layer> idle = idleLayers();
         boolean isFullDue = !idle.isEmpty() && isFullMergeDue();
         if (isFullDue && running.isEmpty()) {
             begin(epoch, idle);
+        } else if (running.isEmpty() && idle.stream().anyMatch(Layer::isDamaged)) {
+            begin(epoch, idle.stream().filter(Layer::isDamaged).limit(INPUTS_MAX).toList());
         } else if (running.size() < RUNNING_MAX
                 && (!isFullDue || idle.size() >= IDLE_LAYERS_HIGH)) {
             List<Layer> tier = tierOf(idle);
@@ -156,8 +160,18 @@ final class Merges {
     private boolean isFullMergeDue() {
         long paced = TimeUnit.SECONDS.toMicros(draft.sizeBytes() / FULL_MERGE_BYTES_PER_SECOND);
         return running.stream().noneMatch(Merge::isFull)
-                && draft.nowMicros() - draft.fullMergeMicros()
-                        >= Math.max(options.mergePeriodMicros(), paced);
+                && (hasSharedBlocks()
+                        || draft.nowMicros() - draft.fullMergeMicros()
+                                >= Math.max(options.mergePeriodMicros(), paced));
+    }
+
+    /**
+     * Returns whether a merge would give tables blocks of their own, and the system group a copy.
+     */
+    private boolean hasSharedBlocks() {
+        return draft.level() >= FeatureLevel.MANIFESTS_2
+                && draft.mergeable().stream()
+                        .anyMatch(layer -> layer.parts().getFirst().tables().isEmpty());
     }
 
     /** Returns the smallest layers that are worth a merge, or none. Tiny ones count as equal. */
@@ -180,7 +194,22 @@ final class Merges {
         return merge;
     }
 
+    private void checkReplaceable(Merge merge) {
+        Set<Layer.Id> inputs = merge.inputs().stream().map(Layer::id).collect(Collectors.toSet());
+        for (DraftTable table : draft.tables()) {
+            for (Doubt doubt : table.doubts().all()) {
+                Invariants.check(
+                        !inputs.contains(doubt.layer())
+                                || !DamagedParts.isNeeded(doubt, table.toHistory()),
+                        "no pin or window needs the lost keys of a merged layer",
+                        table.id(),
+                        doubt);
+            }
+        }
+    }
+
     private void commit(Merge merge, Layer merged) {
+        checkReplaceable(merge);
         running.remove(merge);
         for (Layer input : merge.inputs()) {
             draft.remove(input.id());
@@ -197,6 +226,6 @@ final class Merges {
             draft.mergedFully(merge.beganMicros());
             sizeBound.merged(merged.sizeBytes(), merge.keptBytes());
         }
-        onMerged.accept(merge);
+        check.merged(merge);
     }
 }

@@ -1,22 +1,37 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.storage.archive.layer.Damage;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
-import dev.stator.storage.archive.layer.PartFormat;
+import dev.stator.storage.archive.layer.PartCheck;
 import dev.stator.storage.archive.manifest.Manifests;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads every object of the manifest, one in each step. A layer is read when half a period has
- * passed since it was written or read, at a rate at which all layers take the other half. On demand
- * all are read at once.
+ * passed since it was written or read, at a rate at which all layers take the other half. On
+ * demand, and when damage is found, all are read at once. Damaged parts are read again every few
+ * seconds, since they may be back.
  */
 final class ObjectCheck {
     private static final double BYTES_PER_MICRO_MIN = 1;
+
+    private static final long RECHECK_MICROS = TimeUnit.SECONDS.toMicros(5);
+
+    /** Damaged parts are read again at 100 KB a second at most. */
+    private static final long RECHECK_MICROS_PER_BYTE = 10;
+
+    /** What a request for a missing object counts for. */
+    private static final int REQUEST_BYTES = 10_000;
 
     private final Epoch epoch;
     private final Draft draft;
@@ -30,13 +45,21 @@ final class ObjectCheck {
 
     private boolean isManifestDemanded;
 
-    /** The layer that is being read, the number of its next part, and when that began. */
+    /** The layer that is being read, the index of its next part, and when that began. */
     private Layer.@Nullable Id current;
 
     private int nextPart;
     private long beganMicros;
     private long lastReadMicros;
     private long pauseMicros;
+
+    /** The damaged parts that the present round has not read again yet. */
+    private final Deque<PartIndex> rechecks = new ArrayDeque<>();
+
+    private long recheckedMicros;
+    private long recheckPauseMicros;
+
+    private record PartIndex(Layer.Id layer, int index) {}
 
     ObjectCheck(Epoch epoch, Draft draft, long periodMicros) {
         this.epoch = epoch;
@@ -75,6 +98,9 @@ final class ObjectCheck {
             isManifestDemanded = false;
             return true;
         }
+        if (recheckNext()) {
+            return true;
+        }
         demanded.removeIf(id -> draft.layer(id) == null);
         if (demanded.isEmpty() && demandServed != demand) {
             demandServed = demand;
@@ -109,34 +135,78 @@ final class ObjectCheck {
     }
 
     private void checkNextPart(Layer layer) throws IOException {
-        Layer.Part part =
-                layer.parts().stream()
-                        .filter(each -> each.number() >= nextPart)
-                        .findFirst()
-                        .orElse(null);
-        if (part == null) {
+        if (nextPart == layer.parts().size()) {
             draft.put(layer.checkedAt(beganMicros));
             demanded.remove(layer.id());
             current = null;
             return;
         }
-        try {
-            PartFormat.check(epoch, layer.id(), part);
-        } catch (IOException e) {
-            if (!draft.lose(epoch, BadObject.of(e))) {
-                throw e;
-            }
-        }
-        nextPart = part.number() + 1;
+        Layer.Part part = layer.parts().get(nextPart);
+        check(layer, nextPart);
+        nextPart++;
         lastReadMicros = draft.nowMicros();
         double rate = Math.max(BYTES_PER_MICRO_MIN, 2.0 * draft.sizeBytes() / periodMicros);
         pauseMicros = (long) (part.sizeBytes() / rate);
     }
 
+    /**
+     * Checks the part of which a read has failed, and returns whether the draft has learned
+     * something.
+     */
+    boolean findsNews(String name) throws IOException {
+        for (Layer layer : List.copyOf(draft.layers())) {
+            for (int i = 0; i < layer.parts().size(); i++) {
+                if (name.startsWith(epoch.nameOf(layer.id(), layer.parts().get(i).number()))) {
+                    check(layer, i);
+                }
+            }
+        }
+        return draft.isChanged();
+    }
+
+    private void check(Layer layer, int index) throws IOException {
+        Optional<Damage> known = layer.parts().get(index).damage();
+        Optional<Damage> damage = PartCheck.damageOf(epoch, layer, index);
+        draft.checked(layer.id(), index, damage);
+        if (known.isEmpty() && damage.isPresent() && demanded.isEmpty()) {
+            draft.layers().forEach(other -> demanded.add(other.id()));
+        }
+    }
+
+    private boolean recheckNext() throws IOException {
+        if (rechecks.isEmpty()
+                && Math.abs(draft.nowMicros() - recheckedMicros) >= recheckPauseMicros) {
+            recheckedMicros = draft.nowMicros();
+            recheckPauseMicros = RECHECK_MICROS;
+            draft.layers().forEach(this::queueDamaged);
+        }
+        PartIndex next = rechecks.poll();
+        Layer layer = next == null ? null : draft.layer(next.layer());
+        if (next != null && layer != null) {
+            recheckedMicros = draft.nowMicros();
+            check(layer, next.index());
+        }
+        return next != null;
+    }
+
+    private void queueDamaged(Layer layer) {
+        for (int i = 0; i < layer.parts().size(); i++) {
+            Layer.Part part = layer.parts().get(i);
+            if (part.damage().isPresent()) {
+                rechecks.add(new PartIndex(layer.id(), i));
+                recheckPauseMicros +=
+                        RECHECK_MICROS_PER_BYTE
+                                * (part.damage().get().isMissing()
+                                        ? REQUEST_BYTES
+                                        : part.sizeBytes());
+            }
+        }
+    }
+
     /** The draft has all that the manifest had, so its successor repairs the damage. */
     private void checkManifest() throws IOException {
         try {
-            new Manifests(epoch).read(draft.number());
+            new Manifests(epoch).check(draft.number());
         } catch (IOException e) {
             BadObject bad = BadObject.of(e);
             draft.found(bad.kind(), bad.detail(), false);

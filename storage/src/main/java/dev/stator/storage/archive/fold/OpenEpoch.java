@@ -65,7 +65,7 @@ final class OpenEpoch {
         trash = new Trash(epoch, draft);
         fold = new Fold(epoch, options, draft, logs, trash);
         check = new ObjectCheck(epoch, draft, options.checkPeriodMicros());
-        merges = new Merges(epoch, options, draft, trash, check::merged);
+        merges = new Merges(epoch, options, draft, trash, check);
         sweep = new Sweep(epoch, draft, logs, trash, merges::writes);
         wanted = new WantedBases(draft, logs, options.holeWaitMicros());
         if (latest.head().number() != draft.number()) {

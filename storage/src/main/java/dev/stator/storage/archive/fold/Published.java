@@ -10,9 +10,11 @@ import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.TableHistory;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,8 @@ final class Published {
     private final Map<TableId, Reach> reaches;
     private final Set<Pin> wholePins = new HashSet<>();
     private final Set<TableId> givenUp = new HashSet<>();
+    private final List<ArchivedMoments.Loss> losses = new ArrayList<>();
+    private final Map<Pin, String> lostPins = new HashMap<>();
 
     /**
      * @param reaches those of the draft from which the manifest was made
@@ -46,6 +50,10 @@ final class Published {
         for (TableHistory table : manifest.tables()) {
             table.window(retentionMicros() - table.retention().periodMicros())
                     .ifPresent(windows::add);
+            Losses lost = new Losses(manifest, table);
+            losses.addAll(lost.ofWindow(retentionMicros() - table.retention().periodMicros()));
+            lost.ofPins()
+                    .forEach((micros, cause) -> lostPins.put(new Pin(table.id(), micros), cause));
             table.wholePins().forEach(micros -> wholePins.add(new Pin(table.id(), micros)));
             if (table.retention().exceededBytes() > 0 && table.retention().endedMicros() == 0) {
                 givenUp.add(table.id());
@@ -67,7 +75,7 @@ final class Published {
 
     ArchivedMoments moments(boolean isFull) {
         return new ArchivedMoments(
-                wholePins, reaches, givenUp, isFull, List.of(), Map.of(), retentionMicros());
+                wholePins, reaches, givenUp, isFull, losses, lostPins, retentionMicros());
     }
 
     ArchiveStatus.Manifest summary() {

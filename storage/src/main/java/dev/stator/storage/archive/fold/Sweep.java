@@ -42,7 +42,7 @@ final class Sweep {
     private static final int STRAYS_MAX = 10_000;
     private static final Pattern EPOCH = Pattern.compile("([0-9a-f]{16})/.*");
     private static final Pattern PART =
-            Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/[0-9a-f]{8}");
+            Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/[0-9a-f]{8}(\\.copy)?");
 
     private enum Stage {
         IDLE,

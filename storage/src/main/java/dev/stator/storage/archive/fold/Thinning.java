@@ -4,6 +4,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.layer.LayerKey;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
@@ -59,6 +60,9 @@ final class Thinning {
 
     private long hiddenFromLsn;
 
+    /** The lowest timestamp of the key's entries that are kept. */
+    private long keptFromMicros;
+
     Thinning(TableHistory table, Map<GroupId, Long> exactFrom) {
         this.table = table;
         this.exactFrom = exactFrom;
@@ -83,6 +87,7 @@ final class Thinning {
 
     void beginKey(Bytes key) {
         hiddenFromMicros = Long.MAX_VALUE;
+        keptFromMicros = Long.MAX_VALUE;
         unmet.clear();
         for (FrozenPin pin : table.frozen()) {
             if (pin.span().range().contains(LayerKey.placementKey(key))) {
@@ -106,11 +111,31 @@ final class Thinning {
                 mayCount(rank)
                         && (keepsPinsOnly ? isPinned(timestampMicros) : !isHidden(timestampMicros));
         keeps |= !unmet.isEmpty() && unmet.removeIf(pin -> pin.takes(rank, timestampMicros));
+        if (!keeps) {
+            checkUnseen(rank, timestampMicros);
+        } else if (!Rank.isOfBase(rank)) {
+            keptFromMicros = Math.min(keptFromMicros, timestampMicros);
+        }
         if (!Rank.isOfBase(rank)) {
             hiddenFromMicros = Math.min(hiddenFromMicros, timestampMicros);
             hiddenFromLsn = Rank.lsn(rank);
         }
         return keeps;
+    }
+
+    /** Checks by the reader's rule that a version is not the one of any moment that is kept. */
+    private void checkUnseen(long rank, long timestampMicros) {
+        for (Span span : sliceSpans) {
+            long first = Math.max(timestampMicros, span.fromMicros());
+            long last = Math.min(keptFromMicros - 1, span.toMicros());
+            if (first <= last && Rank.counts(rank, span.floor())) {
+                Invariants.check(
+                        last < table.retention().horizonMicros() && firstPinFrom(first) > last,
+                        "no kept moment shows a version that a merge drops",
+                        span,
+                        timestampMicros);
+            }
+        }
     }
 
     private boolean mayCount(long rank) {
@@ -127,9 +152,13 @@ final class Thinning {
 
     /** Returns whether a pin lies between a version and the entries that follow it. */
     private boolean isPinned(long timestampMicros) {
-        int found = Arrays.binarySearch(pins, timestampMicros);
+        return firstPinFrom(timestampMicros) < hiddenFromMicros;
+    }
+
+    private long firstPinFrom(long micros) {
+        int found = Arrays.binarySearch(pins, micros);
         int next = found >= 0 ? found : -found - 1;
-        return next < pins.length && pins[next] < hiddenFromMicros;
+        return next < pins.length ? pins[next] : Long.MAX_VALUE;
     }
 
     /** Only an entry that a chain has reached hides, since reads at an LSN must learn of it. */

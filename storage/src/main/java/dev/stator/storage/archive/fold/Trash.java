@@ -1,7 +1,10 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -63,7 +66,12 @@ final class Trash {
     boolean step() throws IOException {
         int deleted = 0;
         for (; deleted < DELETES_PER_STEP_MAX && !names.isEmpty(); deleted++) {
-            epoch.store().delete(names.getFirst());
+            String name = names.getFirst();
+            delete(name);
+            if (draft.level() >= FeatureLevel.MANIFESTS_2
+                    && new Manifests(epoch).numberOf(name).isPresent()) {
+                delete(name + Epoch.COPY);
+            }
             names.removeFirst();
         }
         while (deleted < DELETES_PER_STEP_MAX
@@ -72,7 +80,7 @@ final class Trash {
             List<ObjectStore.Listed> page =
                     epoch.store().list(prefixes.element().prefix(), "", DELETES_PER_STEP_MAX);
             for (ObjectStore.Listed object : page) {
-                epoch.store().delete(object.name());
+                delete(object.name());
             }
             if (page.size() < DELETES_PER_STEP_MAX) {
                 prefixes.remove();
@@ -80,5 +88,25 @@ final class Trash {
             deleted += 1 + page.size();
         }
         return deleted > 0;
+    }
+
+    private void delete(String name) throws IOException {
+        Invariants.check(
+                !draft.isChanged(),
+                "objects are deleted by a published manifest",
+                name,
+                draft.number());
+        Invariants.check(
+                new Manifests(epoch).numberOf(name).orElse(0L) < draft.number(),
+                "the latest manifest stays",
+                name,
+                draft.number());
+        Invariants.check(
+                draft.layers().stream()
+                        .noneMatch(layer -> name.startsWith(epoch.prefixOf(layer.id()))),
+                "the manifest's layers stay",
+                name,
+                draft.number());
+        epoch.store().delete(name);
     }
 }

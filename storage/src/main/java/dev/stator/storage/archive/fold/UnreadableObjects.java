@@ -72,7 +72,10 @@ final class UnreadableObjects implements ObjectStore {
             throw e;
         } catch (IOException e) {
             if (isOwn(place.name()) && strike(place) >= STRIKES_MAX) {
-                failures.remove(place);
+                // The caller reads the whole object next, which need not wait as long again.
+                failures.putLast(
+                        new Place(place.name(), WHOLE),
+                        new Failure(STRIKES_MAX, clockMicros.getAsLong()));
                 throw new DamagedObjectException(
                         place.name(), "it has been unreadable for minutes: " + e.getMessage());
             }
@@ -93,7 +96,7 @@ final class UnreadableObjects implements ObjectStore {
         }
         int strikes = last != null && readsOtherThan(place.name()) ? last.strikes() + 1 : 0;
         failures.putLast(place, new Failure(strikes, nowMicros));
-        if (failures.size() > FAILURES_MAX) {
+        while (failures.size() > FAILURES_MAX) {
             failures.pollFirstEntry();
         }
         return strikes;
@@ -103,7 +106,7 @@ final class UnreadableObjects implements ObjectStore {
         Manifests manifests = new Manifests(epoch);
         try {
             for (long number : manifests.numbersAbove(0).reversed()) {
-                if (!manifests.nameOf(number).equals(name)) {
+                if (!name.startsWith(manifests.nameOf(number))) {
                     manifests.read(number);
                     return true;
                 }

@@ -10,6 +10,12 @@ import java.util.HexFormat;
  * @param cluster the first part of the names of all objects of the cluster, without a slash
  */
 public record Epoch(ObjectStore store, BlockSeal seal, String cluster, long number) {
+    /** Ends the name of an object that has the same bytes as the one without this ending. */
+    public static final String COPY = ".copy";
+
+    /** An object is read so often before a bad answer of the store is taken for damage. */
+    public static final int READS = 3;
+
     /** Returns what the names of the epoch's objects begin with. */
     public String prefix() {
         return cluster + "/" + digits(number) + "/";

@@ -1,7 +1,12 @@
 package dev.stator.storage.archive.layer;
 
 import dev.stator.model.Bytes;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * Describes a layer. Its versions are sorted by {@link LayerKey}, and those of one key by falling
@@ -27,24 +32,74 @@ public record Layer(Id id, Bytes firstBound, List<Part> parts, long checkedMicro
      * @param lastBound the bound of the last key
      * @param indexOffset where the index of its blocks begins
      * @param oldestMicros the lowest timestamp of its versions
+     * @param tables the same for each of its tables, which share no block. Empty below feature
+     *     level 10
+     * @param damage what the last check has found
      */
     public record Part(
-            int number, Bytes lastBound, int indexOffset, int sizeBytes, long oldestMicros) {}
+            int number,
+            Bytes lastBound,
+            int indexOffset,
+            int sizeBytes,
+            long oldestMicros,
+            SortedMap<TableId, Long> tables,
+            Optional<Damage> damage) {
+        /** The system group lists all tables and backups, so its parts are stored twice. */
+        public boolean hasCopy() {
+            return tables.size() == 1 && tables.containsKey(TableId.NONE);
+        }
+
+        /**
+         * Returns the lowest timestamp of a table's versions; empty if it is known to have none.
+         */
+        public Optional<Long> oldestMicrosOf(TableId table) {
+            return tables.isEmpty()
+                    ? Optional.of(oldestMicros)
+                    : Optional.ofNullable(tables.get(table));
+        }
+
+        /** Returns whether the keys are known to be lost. */
+        public boolean hasLost(Damage.Keys keys) {
+            return damage.stream()
+                    .flatMap(known -> known.lost().stream())
+                    .anyMatch(lost -> lost.contains(keys));
+        }
+    }
 
     public long sizeBytes() {
-        return parts.stream().mapToLong(Part::sizeBytes).sum();
+        return parts.stream()
+                .mapToLong(part -> (part.hasCopy() ? 2L : 1L) * part.sizeBytes())
+                .sum();
     }
 
-    /** Returns whether the part at an index may have keys from one key up to below another. */
-    public boolean mayHold(int index, Bytes from, Bytes end) {
+    /** Returns a range that has all keys of the part at an index. */
+    public Damage.Keys keysOf(int index) {
         Bytes lowest = index == 0 ? firstBound : parts.get(index - 1).lastBound();
-        return lowest.compareTo(end) < 0
-                && parts.get(index).lastBound().compareTo(LayerKey.bound(from)) >= 0;
+        SortedMap<TableId, Long> tables = parts.get(index).tables();
+        if (!tables.isEmpty() && !LayerKey.table(lowest).equals(tables.firstKey())) {
+            lowest = LayerKey.of(tables.firstKey(), PlacementKey.FIRST);
+        }
+        return Damage.Keys.between(lowest, parts.get(index).lastBound());
     }
 
-    public Layer without(Part part) {
-        List<Part> others = parts.stream().filter(other -> !other.equals(part)).toList();
-        return new Layer(id, firstBound, others, checkedMicros);
+    public boolean isDamaged() {
+        return parts.stream().anyMatch(part -> part.damage().isPresent());
+    }
+
+    public Layer with(int index, Optional<Damage> damage) {
+        List<Part> changed = new ArrayList<>(parts);
+        Part part = parts.get(index);
+        changed.set(
+                index,
+                new Part(
+                        part.number(),
+                        part.lastBound(),
+                        part.indexOffset(),
+                        part.sizeBytes(),
+                        part.oldestMicros(),
+                        part.tables(),
+                        damage));
+        return new Layer(id, firstBound, changed, checkedMicros);
     }
 
     public Layer checkedAt(long micros) {

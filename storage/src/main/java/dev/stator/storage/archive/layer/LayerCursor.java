@@ -5,13 +5,18 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.storage.archive.objects.DamagedObjectException;
+import dev.stator.storage.archive.objects.MissingObjectException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the versions of one layer within a range of keys. It holds one part's index, one opened
  * block, and the sealed blocks that it has read ahead. A call that has failed can be repeated.
+ *
+ * <p>After a bad answer it reads the whole part again. It passes over the keys that the manifest
+ * knows to be lost, so the caller must not need them.
  */
 public final class LayerCursor {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -29,6 +34,9 @@ public final class LayerCursor {
 
     /** The sealed blocks from the next one on. */
     private ByteBuffer ahead = NOTHING;
+
+    /** Has the bytes of the present part after a bad answer. */
+    private @Nullable PartCheck salvaged;
 
     private BinaryReader block = new BinaryReader(new byte[0]);
     private Bytes key = Bytes.EMPTY;
@@ -106,33 +114,76 @@ public final class LayerCursor {
     }
 
     private boolean openPart() throws IOException {
-        while (nextPart < layer.parts().size() && !layer.mayHold(nextPart, from, end)) {
+        while (nextPart < layer.parts().size() && !layer.keysOf(nextPart).overlaps(from, end)) {
             nextPart++;
         }
         if (nextPart == layer.parts().size()) {
             return false;
         }
         Layer.Part part = layer.parts().get(nextPart);
-        String partName = epoch.nameOf(layer.id(), part.number());
+        name = epoch.nameOf(layer.id(), part.number());
+        salvaged = null;
+        if (!part.hasLost(layer.keysOf(nextPart))) {
+            try {
+                readIndex(part);
+            } catch (IOException e) {
+                salvage(nextPart, 0, e);
+            }
+        }
+        nextPart++;
+        return true;
+    }
+
+    /** Goes on with the sound blocks of a part from an offset on. */
+    private void salvage(int index, int offset, IOException failure) throws IOException {
+        boolean isBad =
+                failure instanceof MissingObjectException
+                        || failure instanceof DamagedObjectException;
+        if (!isBad && !layer.parts().get(index).hasCopy()) {
+            throw failure;
+        }
+        PartCheck check = PartCheck.salvage(epoch, layer, index);
+        blocks =
+                check.blocksFor(from, end).stream()
+                        .filter(each ->
+                                each.offset() >= offset && each.lastKey().compareTo(from) >= 0)
+                        .toList();
+        nextBlock = 0;
+        salvaged = check;
+    }
+
+    private void readIndex(Layer.Part part) throws IOException {
         // One request reads a small part with its index.
         int offset = part.sizeBytes() <= readAheadBytes ? 0 : part.indexOffset();
         ByteBuffer bytes =
-                ByteBuffer.wrap(epoch.store().read(partName, offset, part.sizeBytes() - offset));
+                ByteBuffer.wrap(epoch.store().read(name, offset, part.sizeBytes() - offset));
         ByteBuffer index = bytes.duplicate().position(part.indexOffset() - offset);
-        blocks = PartFormat.index(epoch.seal(), partName, part, index);
-        name = partName;
-        nextPart++;
+        blocks = PartFormat.index(epoch.seal(), name, part, index);
         nextBlock = 0;
         while (nextBlock < blocks.size() && blocks.get(nextBlock).lastKey().compareTo(from) < 0) {
             nextBlock++;
         }
         boolean hasBlocks = offset == 0 && nextBlock < blocks.size();
         ahead = hasBlocks ? bytes.position(blocks.get(nextBlock).offset()) : NOTHING;
-        return true;
     }
 
     private void openBlock() throws IOException {
         PartFormat.Block next = blocks.get(nextBlock);
+        try {
+            ByteBuffer sealed =
+                    salvaged == null ? readAhead(next) : salvaged.slice(next.offset(), next.end());
+            block =
+                    new BinaryReader(
+                            epoch.seal()
+                                    .open(name, next.offset(), sealed, PartFormat.BLOCK_BYTES_MAX));
+            nextBlock++;
+        } catch (IOException e) {
+            ahead = NOTHING;
+            salvage(nextPart - 1, next.offset(), e);
+        }
+    }
+
+    private ByteBuffer readAhead(PartFormat.Block next) throws IOException {
         if (!ahead.hasRemaining()) {
             int last = nextBlock;
             while (last + 1 < blocks.size()
@@ -144,10 +195,7 @@ public final class LayerCursor {
             ahead = ByteBuffer.wrap(epoch.store().read(name, next.offset(), length));
         }
         ByteBuffer sealed = ahead.slice(ahead.position(), next.length());
-        block =
-                new BinaryReader(
-                        epoch.seal().open(name, next.offset(), sealed, PartFormat.BLOCK_BYTES_MAX));
         ahead.position(ahead.position() + next.length());
-        nextBlock++;
+        return sealed;
     }
 }

@@ -5,6 +5,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /** The key by which a layer is sorted: the table's id in eight bytes, then the placement key. */
 public final class LayerKey {
@@ -38,5 +39,15 @@ public final class LayerKey {
         return key.size() <= BOUND_BYTES_MAX
                 ? key
                 : Bytes.copyOf(key.unsafeArray(), 0, BOUND_BYTES_MAX);
+    }
+
+    /** Returns a short key above all that have the same bound as this one. */
+    static Bytes above(Bytes key) {
+        byte[] above = Arrays.copyOf(key.unsafeArray(), Math.min(key.size() + 1, BOUND_BYTES_MAX));
+        boolean carries = key.size() >= BOUND_BYTES_MAX;
+        for (int i = above.length - 1; carries; i--) {
+            carries = ++above[i] == 0;
+        }
+        return Bytes.wrap(above);
     }
 }

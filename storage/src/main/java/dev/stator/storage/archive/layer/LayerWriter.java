@@ -1,13 +1,19 @@
 package dev.stator.storage.archive.layer;
 
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryWriter;
+import dev.stator.model.table.TableId;
 import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Writes a layer, and holds one part at a time. The caller adds versions in the layer's order and
@@ -24,6 +30,7 @@ public final class LayerWriter {
     private final Epoch epoch;
     private final Layer.Id id;
     private final int partBytes;
+    private final boolean separatesTables;
     private final List<Layer.Part> parts = new ArrayList<>();
     private final BinaryWriter block = new BinaryWriter();
     private final BinaryWriter index = new BinaryWriter();
@@ -32,13 +39,18 @@ public final class LayerWriter {
     private Bytes firstKey = Bytes.EMPTY;
     private Bytes lastKey = Bytes.EMPTY;
     private long oldestMicros = Long.MAX_VALUE;
+    private SortedMap<TableId, Long> tables = new TreeMap<>();
 
-    /** The part that is finished and that the store has not confirmed yet. */
-    private @Nullable Finished finished;
+    /** The parts that are finished and that the store has not confirmed yet; two at most. */
+    private final Deque<Finished> finished = new ArrayDeque<>();
 
     private record Finished(Layer.Part part, Bytes bytes) {}
 
-    public LayerWriter(Epoch epoch, Layer.Id id, int partBytes) {
+    /**
+     * @param level the feature level in force
+     */
+    public LayerWriter(Epoch epoch, Layer.Id id, int partBytes, int level) {
+        this.separatesTables = level >= FeatureLevel.MANIFESTS_2;
         this.epoch = epoch;
         this.id = id;
         this.partBytes = partBytes;
@@ -62,16 +74,34 @@ public final class LayerWriter {
     }
 
     private void begin(Bytes key, long rank, long timestampMicros) {
-        Invariants.check(finished == null, "a version is added while a part waits for the store");
+
         Invariants.check(lastKey.compareTo(key) <= 0, "a layer's keys rise", lastKey, key);
         if (firstKey.isEmpty()) {
             firstKey = key;
+        }
+        if (separatesTables) {
+            enter(LayerKey.table(key), timestampMicros);
         }
         lastKey = key;
         oldestMicros = Math.min(oldestMicros, timestampMicros);
         block.writeBytes(key);
         block.writeVarint(rank);
         block.writeFixed64(timestampMicros);
+    }
+
+    /**
+     * Gives each table blocks of its own, and the system group parts, so that damage stays with
+     * one.
+     */
+    private void enter(TableId table, long timestampMicros) {
+        if (!tables.isEmpty() && !tables.lastKey().equals(table)) {
+            if (tables.containsKey(TableId.NONE)) {
+                finishPart();
+            } else if (block.size() > 0) {
+                sealBlock();
+            }
+        }
+        tables.merge(table, timestampMicros, Math::min);
     }
 
     private void end() {
@@ -98,7 +128,7 @@ public final class LayerWriter {
     }
 
     public boolean isFull() {
-        return finished != null
+        return !finished.isEmpty()
                 || part.size() + Math.min(BLOCK_BYTES, partBytes / BLOCKS_MIN) >= partBytes
                 || index.size() >= INDEX_BYTES;
     }
@@ -109,38 +139,53 @@ public final class LayerWriter {
     }
 
     /**
-     * Stores what was added since the last flush as a part.
+     * Stores the part that is full.
      *
      * @throws DamagedObjectException if the store has other bytes under the part's name
      */
     public void flush() throws IOException {
+        if (finished.isEmpty()) {
+            finishPart();
+        }
+        for (; !finished.isEmpty(); finished.removeFirst()) {
+            Finished next = finished.getFirst();
+            String first = epoch.nameOf(id, next.part().number());
+            for (String each :
+                    next.part().hasCopy() ? List.of(first, first + Epoch.COPY) : List.of(first)) {
+                if (!epoch.store().create(each, next.bytes().unsafeArray())) {
+                    throw new DamagedObjectException(each, "it exists with other bytes");
+                }
+            }
+        }
+    }
+
+    private void finishPart() {
         if (block.size() > 0) {
             sealBlock();
         }
         if (part.size() > 0) {
             int indexOffset = part.size();
             append(index);
-            Bytes bound = LayerKey.bound(lastKey);
-            finished =
-                    new Finished(
-                            new Layer.Part(
-                                    parts.size(), bound, indexOffset, part.size(), oldestMicros),
-                            part.toBytes());
+            parts.add(
+                    new Layer.Part(
+                            parts.size(),
+                            LayerKey.bound(lastKey),
+                            indexOffset,
+                            part.size(),
+                            oldestMicros,
+                            tables,
+                            Optional.empty()));
+            finished.add(new Finished(parts.getLast(), part.toBytes()));
             part = new BinaryWriter();
             oldestMicros = Long.MAX_VALUE;
-        }
-        if (finished != null) {
-            if (!epoch.store().create(name, finished.bytes().unsafeArray())) {
-                throw new DamagedObjectException(name, "it exists with other bytes");
-            }
-            parts.add(finished.part());
-            finished = null;
+            tables = new TreeMap<>();
             name = epoch.nameOf(id, parts.size());
         }
     }
 
     /** Stores the last part. A layer without versions has no parts. */
     public Layer finish(long checkedMicros) throws IOException {
+        finishPart();
         flush();
         return new Layer(id, LayerKey.bound(firstKey), parts, checkedMicros);
     }

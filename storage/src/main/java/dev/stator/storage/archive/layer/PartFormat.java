@@ -5,7 +5,6 @@ import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DamagedObjectException;
-import dev.stator.storage.archive.objects.MissingObjectException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,28 +35,6 @@ public final class PartFormat {
     record Block(int offset, int length, Bytes lastKey) {
         int end() {
             return offset + length;
-        }
-    }
-
-    /**
-     * Reads a whole part, and opens each of its blocks.
-     *
-     * @throws MissingObjectException if it is missing
-     * @throws DamagedObjectException if any byte of it is not as it was written
-     */
-    public static void check(Epoch epoch, Layer.Id layer, Layer.Part part) throws IOException {
-        String name = epoch.nameOf(layer, part.number());
-        ByteBuffer bytes = ByteBuffer.wrap(epoch.store().read(name));
-        if (bytes.limit() != part.sizeBytes()) {
-            throw new DamagedObjectException(
-                    name, "it has " + bytes.limit() + " bytes instead of " + part.sizeBytes());
-        }
-        if (bytes.getInt() != MAGIC || bytes.getInt() != VERSION) {
-            throw new DamagedObjectException(name, "it does not begin as a part of a layer");
-        }
-        for (Block block : index(epoch.seal(), name, part, bytes.position(part.indexOffset()))) {
-            ByteBuffer sealed = bytes.slice(block.offset(), block.length());
-            epoch.seal().open(name, block.offset(), sealed, BLOCK_BYTES_MAX);
         }
     }
 

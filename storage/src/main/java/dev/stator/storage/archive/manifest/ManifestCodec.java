@@ -11,11 +11,15 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.storage.archive.layer.Damage;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -110,7 +114,7 @@ final class ManifestCodec {
                 node(in), list(in, () -> new Uploaded(in.readFixed64(), in.readVarint())));
     }
 
-    private static void write(BinaryWriter out, Layer layer) {
+    private void write(BinaryWriter out, Layer layer) {
         out.writeVarint(layer.id().manifest());
         out.writeFixed64(layer.id().serial());
         out.writeBytes(layer.firstBound());
@@ -121,23 +125,36 @@ final class ManifestCodec {
                     out.writeVarint(part.number());
                     out.writeBytes(part.lastBound());
                     numbers(out, part.indexOffset(), part.sizeBytes(), part.oldestMicros());
+                    if (version >= 2) {
+                        list(
+                                out,
+                                List.copyOf(part.tables().entrySet()),
+                                table -> numbers(out, table.getKey().value(), table.getValue()));
+                        out.writeBoolean(part.damage().isPresent());
+                        part.damage().ifPresent(damage -> write(out, damage));
+                    }
                 });
-        out.writeVarint(layer.checkedMicros());
+        // Version 1 cannot name damage, so it has the next tenure check the layer at once.
+        out.writeVarint(version < 2 && layer.isDamaged() ? 0 : layer.checkedMicros());
     }
 
-    private static Layer layer(BinaryReader in) {
+    private Layer layer(BinaryReader in) {
         Layer.Id id = new Layer.Id(in.readVarint(), in.readFixed64());
         return new Layer(id, in.readBytes(), list(in, () -> part(in)), in.readVarint());
     }
 
-    private static Layer.Part part(BinaryReader in) {
+    private Layer.Part part(BinaryReader in) {
         Layer.Part part =
                 new Layer.Part(
                         in.readVarint32(),
                         in.readBytes(),
                         in.readVarint32(),
                         in.readVarint32(),
-                        in.readVarint());
+                        in.readVarint(),
+                        version >= 2 ? tablesOfPart(in) : new TreeMap<>(),
+                        version >= 2 && in.readBoolean()
+                                ? Optional.of(damage(in))
+                                : Optional.empty());
         if (part.indexOffset() <= 2 * Integer.BYTES
                 || part.indexOffset() >= part.sizeBytes()
                 || part.sizeBytes() > ObjectStore.OBJECT_BYTES_MAX) {
@@ -146,7 +163,54 @@ final class ManifestCodec {
         return part;
     }
 
-    private static void write(BinaryWriter out, TableHistory table) {
+    private static SortedMap<TableId, Long> tablesOfPart(BinaryReader in) {
+        SortedMap<TableId, Long> tables = new TreeMap<>();
+        for (int left = in.readCount(2); left > 0; left--) {
+            tables.put(new TableId(in.readVarint()), in.readVarint());
+        }
+        return tables;
+    }
+
+    private static void write(BinaryWriter out, Damage damage) {
+        out.writeBoolean(damage.isMissing());
+        out.writeString(damage.cause());
+        list(
+                out,
+                damage.lost(),
+                keys -> {
+                    out.writeBytes(keys.from());
+                    out.writeBytes(keys.end());
+                });
+    }
+
+    private static Damage damage(BinaryReader in) {
+        return new Damage(
+                in.readBoolean(),
+                in.readString(),
+                list(in, () -> new Damage.Keys(in.readBytes(), in.readBytes())));
+    }
+
+    private static void write(BinaryWriter out, Doubt doubt) {
+        out.writeVarint(doubt.layer().manifest());
+        out.writeFixed64(doubt.layer().serial());
+        out.writeVarint(doubt.part());
+        write(out, doubt.range());
+        list(out, List.copyOf(doubt.floors()), out::writeVarint);
+        out.writeVarint(doubt.fromMicros());
+        out.writeBoolean(doubt.isAccepted());
+    }
+
+    private static Doubt doubt(BinaryReader in) {
+        return new Doubt(
+                new Layer.Id(in.readVarint(), in.readFixed64()),
+                in.readVarint32(),
+                range(in),
+                new TreeSet<>(list(in, in::readVarint)),
+                in.readVarint(),
+                in.readBoolean());
+    }
+
+    private void write(BinaryWriter out, TableHistory table) {
         TableHistory.Retention retention = table.retention();
         numbers(out, table.id().value(), retention.periodMicros(), retention.horizonMicros());
         numbers(out, retention.beganMicros(), retention.endedMicros(), retention.exceededBytes());
@@ -161,9 +225,12 @@ final class ManifestCodec {
                 });
         list(out, table.ended(), span -> write(out, span));
         list(out, table.chains(), chain -> write(out, chain));
+        if (version >= 2) {
+            list(out, table.doubts(), doubt -> write(out, doubt));
+        }
     }
 
-    private static TableHistory table(BinaryReader in) {
+    private TableHistory table(BinaryReader in) {
         return new TableHistory(
                 new TableId(in.readVarint()),
                 new TableHistory.Retention(
@@ -176,7 +243,8 @@ final class ManifestCodec {
                 list(in, in::readVarint),
                 list(in, () -> new FrozenPin(span(in), in.readVarint())),
                 list(in, () -> span(in)),
-                list(in, () -> chain(in)));
+                list(in, () -> chain(in)),
+                version >= 2 ? list(in, () -> doubt(in)) : List.of());
     }
 
     private static void write(BinaryWriter out, Chain chain) {

@@ -8,15 +8,18 @@ import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The manifests of an epoch in the object store. The content is sealed with the format's version as
- * its place, so an altered version shows as damage and a newer one does not.
+ * its place, so an altered version shows as damage and a newer one does not. From version 2 on each
+ * has a copy, and either object gives it.
  *
  * <pre>
  * "STMF"(4) version(4) sealed content (see ManifestCodec)
@@ -32,7 +35,8 @@ public final class Manifests {
     /** How often a manifest may be replaced between the list and the read. */
     private static final int ATTEMPTS_MAX = 5;
 
-    private static final Pattern NUMBER = Pattern.compile("[0-7][0-9a-f]{15}");
+    private static final Pattern NUMBER =
+            Pattern.compile("([0-7][0-9a-f]{15})(" + Pattern.quote(Epoch.COPY) + ")?");
 
     private final Epoch epoch;
 
@@ -50,20 +54,26 @@ public final class Manifests {
 
     /** Returns the numbers of the manifests above one, in order. */
     public List<Long> numbersAbove(long number) throws IOException {
-        List<Long> numbers = new ArrayList<>();
+        Set<Long> numbers = new TreeSet<>();
         String after = nameOf(number);
         List<ObjectStore.Listed> page;
         do {
             page = epoch.store().list(prefix(), after, ObjectStore.LIST_MAX);
             for (ObjectStore.Listed object : page) {
                 after = object.name();
-                String digits = after.substring(prefix().length());
-                if (NUMBER.matcher(digits).matches()) {
-                    numbers.add(HexFormat.fromHexDigitsToLong(digits));
-                }
+                numberOf(after).filter(found -> found > number).ifPresent(numbers::add);
             }
         } while (page.size() == ObjectStore.LIST_MAX);
-        return numbers;
+        return List.copyOf(numbers);
+    }
+
+    /** Returns the number of the manifest that an object has, if it has one of this epoch. */
+    public Optional<Long> numberOf(String name) {
+        Matcher digits =
+                NUMBER.matcher(name.startsWith(prefix()) ? name.substring(prefix().length()) : "");
+        return digits.matches()
+                ? Optional.of(HexFormat.fromHexDigitsToLong(digits.group(1)))
+                : Optional.empty();
     }
 
     /** Returns the latest manifest, or empty if there is none above the number. */
@@ -84,8 +94,46 @@ public final class Manifests {
      * @throws IOException also if a later release has written it
      */
     public Manifest read(long number) throws IOException {
+        try {
+            return read(number, "");
+        } catch (IOException first) {
+            try {
+                return read(number, Epoch.COPY);
+            } catch (MissingObjectException _) {
+                throw first;
+            } catch (DamagedObjectException second) {
+                throw first instanceof MissingObjectException ? second : first;
+            }
+        }
+    }
+
+    /** Reads each object of a published manifest, and fails as {@link #read} does if one is bad. */
+    public void check(long number) throws IOException {
+        if (read(number, "").head().version() >= 2) {
+            try {
+                var _ = read(number, Epoch.COPY);
+            } catch (DamagedObjectException _) {
+                throw new DamagedObjectException(
+                        nameOf(number) + Epoch.COPY, "it is not as it was written");
+            }
+        }
+    }
+
+    private Manifest read(long number, String ending) throws IOException {
+        for (int reads = 1; ; reads++) {
+            try {
+                return readOnce(number, ending);
+            } catch (MissingObjectException | DamagedObjectException e) {
+                if (reads == Epoch.READS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Manifest readOnce(long number, String ending) throws IOException {
         String name = nameOf(number);
-        ByteBuffer bytes = ByteBuffer.wrap(epoch.store().read(name));
+        ByteBuffer bytes = ByteBuffer.wrap(epoch.store().read(name + ending));
         if (bytes.remaining() < HEAD_BYTES || bytes.getInt() != MAGIC) {
             throw new DamagedObjectException(name, "it does not begin as a manifest");
         }
@@ -120,6 +168,8 @@ public final class Manifests {
         byte[] sealed = epoch.seal().seal(name, version, content);
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + sealed.length);
         bytes.putInt(MAGIC).putInt(version).put(sealed);
-        return epoch.store().create(name, bytes.array()) && numbersAbove(number).isEmpty();
+        return epoch.store().create(name, bytes.array())
+                && (version < 2 || epoch.store().create(name + Epoch.COPY, bytes.array()))
+                && numbersAbove(number).isEmpty();
     }
 }

@@ -22,13 +22,15 @@ public record TableHistory(
         List<Long> pins,
         List<FrozenPin> frozen,
         List<Span> ended,
-        List<Chain> chains) {
+        List<Chain> chains,
+        List<Doubt> doubts) {
 
     public TableHistory {
         pins = List.copyOf(pins);
         frozen = List.copyOf(frozen);
         ended = List.copyOf(ended);
         chains = List.copyOf(chains);
+        doubts = List.copyOf(doubts);
     }
 
     /**
@@ -58,6 +60,38 @@ public record TableHistory(
         return spans;
     }
 
+    /** Returns the history as readers have it: its spans leave out the moments in doubt. */
+    public TableHistory sound() {
+        return without(doubts);
+    }
+
+    /** Returns a history in which these doubts have cut the spans, and the others do not count. */
+    public TableHistory without(List<Doubt> counted) {
+        if (doubts.isEmpty()) {
+            return this;
+        }
+        List<FrozenPin> soundPins = new ArrayList<>();
+        for (FrozenPin pin : frozen) {
+            Doubt.cut(pin.span(), counted)
+                    .forEach(rest -> soundPins.add(new FrozenPin(rest, pin.ceiling())));
+        }
+        List<Span> soundSpans =
+                spans().stream().flatMap(span -> Doubt.cut(span, counted).stream()).toList();
+        return new TableHistory(
+                id, retention, highestMicros, pins, soundPins, soundSpans, List.of(), List.of());
+    }
+
+    public boolean isInDoubt(Span span) {
+        return doubts.stream().anyMatch(doubt -> doubt.covers(span));
+    }
+
+    /** Returns the spans, and those of the frozen pins. */
+    public List<Span> allSpans() {
+        List<Span> spans = spans();
+        frozen.forEach(pin -> spans.add(pin.span()));
+        return spans;
+    }
+
     /** Returns whether merges keep what a moment needs. */
     public boolean keeps(long micros) {
         return micros >= retention.horizonMicros() || pins.contains(micros);
@@ -67,7 +101,7 @@ public record TableHistory(
      * Returns the moments from the given one on at which spans cover all keys, if there are any.
      */
     public Optional<Window> window(long notBeforeMicros) {
-        return windowOf(spans(), Math.max(notBeforeMicros, retention.horizonMicros()));
+        return windowOf(sound().spans(), Math.max(notBeforeMicros, retention.horizonMicros()));
     }
 
     /** Returns the pins at which spans cover all keys. */
@@ -75,9 +109,7 @@ public record TableHistory(
         if (pins.isEmpty()) {
             return pins;
         }
-        List<Span> spans = spans();
-        frozen.forEach(pin -> spans.add(pin.span()));
-        return windowOf(spans, 0)
+        return windowOf(sound().allSpans(), 0)
                 .map(all -> pins.stream().filter(all::contains).toList())
                 .orElse(List.of());
     }

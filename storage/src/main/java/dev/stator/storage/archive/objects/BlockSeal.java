@@ -167,12 +167,29 @@ public final class BlockSeal {
         return context.putLong(place).put((byte) flags).putInt(length).array();
     }
 
+    /** Returns the length of the block with which some bytes begin, or zero if no checksum fits. */
+    public static int lengthOf(String name, long place, ByteBuffer bytes) {
+        CRC32C crc = checksumOf(name, place);
+        for (int at = bytes.position(); at + CHECKSUM_BYTES <= bytes.limit(); at++) {
+            if (bytes.getInt(at) == (int) crc.getValue()) {
+                return at + CHECKSUM_BYTES - bytes.position();
+            }
+            crc.update(bytes.get(at));
+        }
+        return 0;
+    }
+
     private static int checksum(String name, long place, ByteBuffer bytes) {
+        CRC32C crc = checksumOf(name, place);
+        crc.update(bytes);
+        return (int) crc.getValue();
+    }
+
+    private static CRC32C checksumOf(String name, long place) {
         CRC32C crc = new CRC32C();
         crc.update(name.getBytes(US_ASCII));
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(place).array());
-        crc.update(bytes);
-        return (int) crc.getValue();
+        return crc;
     }
 
     private static DamagedObjectException damaged(String name, long place, String what) {

@@ -1,26 +1,32 @@
 package dev.stator.storage.archive.old;
 
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.storage.archive.fold.LastFold;
+import dev.stator.storage.archive.layer.Damage;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
-import dev.stator.storage.archive.layer.PartFormat;
+import dev.stator.storage.archive.layer.PartCheck;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.manifest.Finding;
+import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * load    reads the latest manifest that is sound
- * check   reads every part, if that is asked for
- * fold    takes bad parts out, folds the remaining log objects, and publishes a {@link View}
+ * check   reads the parts that may be bad, or all if that is asked for
+ * fold    notes the damage, folds the remaining log objects, and publishes a {@link View}
  * </pre>
  *
  * The cluster may still run, and delete what it has merged or folded. So a bad object sends it back
@@ -67,10 +73,15 @@ public final class OldArchive implements AutoCloseable {
     private final Epoch epoch;
     private final long memoryBytes;
 
-    /** The objects that were found missing or altered, by name. */
-    private final Map<String, IOException> bad = new ConcurrentSkipListMap<>();
+    /** The objects that readers have found missing or altered, and that are not checked since. */
+    private final Set<String> suspects = new ConcurrentSkipListSet<>();
 
-    private final Set<String> checked = new HashSet<>();
+    /** How often readers have found each object so. */
+    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
+    /** What the checks have found, by the name of the part. */
+    private final Map<String, Optional<Damage>> checked = new HashMap<>();
+
     private final Deque<Unchecked> unchecked = new ArrayDeque<>();
     private Predicate<String> wasSound = _ -> false;
     private Consumer<String> onSound = _ -> {};
@@ -90,7 +101,7 @@ public final class OldArchive implements AutoCloseable {
     private volatile String progress = "reading the manifest";
     private volatile @Nullable View view;
 
-    private record Unchecked(Layer.Id layer, Layer.Part part) {}
+    private record Unchecked(Layer layer, int index) {}
 
     /**
      * @param memoryBytes what it holds, roughly
@@ -119,15 +130,16 @@ public final class OldArchive implements AutoCloseable {
     public void readAgain(boolean checksParts) {
         checks = checksParts;
         checked.clear();
-        bad.clear();
+        suspects.clear();
+        failures.clear();
         checkedBytes = 0;
         folds = 0;
         mustLoad = true;
     }
 
     /**
-     * Takes a reader's failure, and returns whether it is about a missing or altered object. The
-     * next view then does without that object.
+     * Takes a reader's failure, and returns whether it is about a missing or altered object that is
+     * worth another check. The next view then knows of its damage.
      */
     public boolean met(IOException failure) {
         String name =
@@ -136,10 +148,18 @@ public final class OldArchive implements AutoCloseable {
                     case DamagedObjectException damaged -> damaged.name();
                     default -> null;
                 };
-        if (name != null && bad.putIfAbsent(name, failure) == null) {
+        if (name == null) {
+            return false;
+        }
+        String part = name.replace(Epoch.COPY, "");
+        if (isCurrent() && failures.merge(part, 1, Integer::sum) > Epoch.READS) {
+            return false;
+        }
+        if (isCurrent()) {
+            suspects.add(part);
             mustLoad = true;
         }
-        return name != null;
+        return true;
     }
 
     /** Returns the last view, also if another is on its way. */
@@ -197,10 +217,13 @@ public final class OldArchive implements AutoCloseable {
         others = epochs.stream().filter(each -> !each.equals(own)).toList();
         unchecked.clear();
         uncheckedBytes = 0;
-        for (Layer layer : checks ? published.layers() : List.<Layer>of()) {
-            for (Layer.Part part : layer.parts()) {
-                if (!checked.contains(stored.nameOf(layer.id(), part.number()))) {
-                    unchecked.add(new Unchecked(layer.id(), part));
+        for (Layer layer : published.layers()) {
+            for (int i = 0; i < layer.parts().size(); i++) {
+                Layer.Part part = layer.parts().get(i);
+                String name = stored.nameOf(layer.id(), part.number());
+                if (suspects.contains(name)
+                        || (!checked.containsKey(name) && (checks || part.damage().isPresent()))) {
+                    unchecked.add(new Unchecked(layer, i));
                     uncheckedBytes += part.sizeBytes();
                 }
             }
@@ -215,31 +238,40 @@ public final class OldArchive implements AutoCloseable {
                         .formatted(
                                 checkedBytes >> MIB_SHIFT,
                                 (checkedBytes + uncheckedBytes) >> MIB_SHIFT);
-        String name = stored.nameOf(next.layer(), next.part().number());
-        try {
-            if (!wasSound.test(name)) {
-                PartFormat.check(stored, next.layer(), next.part());
+        Layer.Part part = next.layer().parts().get(next.index());
+        String name = stored.nameOf(next.layer().id(), part.number());
+        Optional<Damage> damage = Optional.empty();
+        if (suspects.contains(name) || part.damage().isPresent() || !wasSound.test(name)) {
+            damage = PartCheck.damageOf(stored, next.layer(), next.index());
+            if (damage.isEmpty()) {
                 onSound.accept(name);
             }
-        } catch (IOException e) {
-            if (!met(e)) {
-                throw e;
-            }
+        }
+        if (damage.isPresent() && part.damage().isEmpty()) {
+            mustLoad = true;
         }
         unchecked.removeFirst();
-        checked.add(name);
-        checkedBytes += next.part().sizeBytes();
-        uncheckedBytes -= next.part().sizeBytes();
+        suspects.remove(name);
+        checked.put(name, damage);
+        checkedBytes += part.sizeBytes();
+        uncheckedBytes -= part.sizeBytes();
     }
 
-    private LastFold beginFold(long nowMicros) throws IOException {
+    private LastFold beginFold(long nowMicros) {
         progress = "folding the last log objects";
         // Each fold has a number of its own, so that no name of a layer is used twice.
         number = Math.max(number, published.head().number()) + 1;
         Manifest.Head head = new Manifest.Head(Manifest.VERSION, number, 0, nowMicros, 0, 0);
         LastFold begun = new LastFold(epoch, published, head, memoryBytes, this::belongs);
-        for (IOException failure : bad.values()) {
-            begun.lose(failure);
+        for (Layer layer : published.layers()) {
+            for (int i = 0; i < layer.parts().size(); i++) {
+                Layer.Part part = layer.parts().get(i);
+                begun.checked(
+                        layer.id(),
+                        i,
+                        checked.getOrDefault(
+                                stored.nameOf(layer.id(), part.number()), part.damage()));
+            }
         }
         return begun;
     }
@@ -280,9 +312,22 @@ public final class OldArchive implements AutoCloseable {
             return;
         }
         List<String> notes = notes(done);
-        var _ = new Manifests(epoch).publish(manifest);
         List<String> damage = new ArrayList<>(manifestDamage);
+        if (checks) {
+            checkManifest(published.head().number()).ifPresent(damage::add);
+        }
+        var _ = new Manifests(epoch).publish(manifest);
         findings.forEach(finding -> damage.add(finding.detail()));
+        for (TableHistory table : manifest.tables()) {
+            new Losses(manifest, table)
+                            .ofWindow(
+                                    published.head().publishedMicros()
+                                            - table.retention().periodMicros())
+                            .stream()
+                            .map(ArchivedMoments.Loss::cause)
+                            .filter(cause -> damage.stream().noneMatch(cause::startsWith))
+                            .forEach(damage::add);
+        }
         others.stream()
                 .filter(other -> other.manifest().isEmpty())
                 .forEach(other ->
@@ -306,7 +351,8 @@ public final class OldArchive implements AutoCloseable {
     private List<String> notes(LastFold done) throws IOException {
         List<String> notes = new ArrayList<>();
         if (checks) {
-            checkFallback().ifPresent(notes::add);
+            checkManifest(published.head().number() - 1)
+                    .ifPresent(bad -> notes.add(bad + "; a later manifest has replaced it"));
         }
         if (done.unfolded() > 0) {
             notes.add("log objects that were not folded yet, and are included: " + done.unfolded());
@@ -328,14 +374,14 @@ public final class OldArchive implements AutoCloseable {
         return notes;
     }
 
-    /** Returns what is wrong with the manifest that would stand in for a damaged latest one. */
-    private Optional<String> checkFallback() throws IOException {
+    /** Returns what is wrong with an object of a manifest. */
+    private Optional<String> checkManifest(long checkedNumber) throws IOException {
         try {
-            var _ = new Manifests(stored).read(published.head().number() - 1);
+            new Manifests(stored).check(checkedNumber);
         } catch (DamagedObjectException e) {
-            return Optional.of(e.getMessage() + "; a later manifest has replaced it");
+            return Optional.ofNullable(e.getMessage());
         } catch (MissingObjectException _) {
-            // The archivist has deleted it, or the latest manifest is the first.
+            // The archivist has deleted it, or has not written it.
         }
         return Optional.empty();
     }

@@ -31,7 +31,11 @@ public final class ArchiveReader {
 
     private long indexedManifest;
 
-    private record Located(TableHistory table, Chain chain) {}
+    private record Located(TableHistory table, Chain chain) {
+        boolean isInDoubt() {
+            return chain.span() != null && table.isInDoubt(chain.span());
+        }
+    }
 
     /** The LSNs at which a group can be read, both ends included. */
     public record Lsns(long lowest, long reached) {}
@@ -88,7 +92,8 @@ public final class ArchiveReader {
      * waits for a base.
      */
     public Optional<Lsns> lsnsOf(GroupId group) {
-        Chain chain = locate(group).map(Located::chain).orElse(null);
+        Chain chain =
+                locate(group).filter(found -> !found.isInDoubt()).map(Located::chain).orElse(null);
         if (chain == null || chain.span() == null) {
             return Optional.empty();
         }
@@ -102,7 +107,9 @@ public final class ArchiveReader {
      */
     public boolean hasLost(TableId table, GroupId group) {
         return locate(group)
-                .map(found -> found.chain().span() == null && found.chain().floorMin() > 0)
+                .map(found ->
+                        found.isInDoubt()
+                                || (found.chain().span() == null && found.chain().floorMin() > 0))
                 .or(() ->
                         latest.get().table(table).map(kept -> kept.retention().exceededBytes() > 0))
                 .orElse(false);

@@ -9,6 +9,7 @@ import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
 import dev.stator.storage.archive.manifest.FrozenPin;
 import dev.stator.storage.archive.manifest.KeySlices;
+import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Span;
 import dev.stator.storage.archive.manifest.TableHistory;
@@ -52,6 +53,13 @@ record Selection(TableId table, NavigableMap<PlacementKey, Ranks> ranks, long mi
         if (!table.keeps(micros)) {
             throw new NotRestorableException("the archive no longer keeps " + moment + " of " + id);
         }
+        Losses losses = new Losses(manifest, table);
+        if (losses.keysAt(micros).stream().anyMatch(lost -> lost.intersect(range).isPresent())) {
+            throw new NotRestorableException(
+                    "the archive has lost items of %s at %s: %s"
+                            .formatted(id, moment, losses.causeAt(micros)));
+        }
+        table = table.sound();
         long ended = table.retention().endedMicros();
         boolean grows =
                 table.retention().exceededBytes() == 0
@@ -103,7 +111,10 @@ record Selection(TableId table, NavigableMap<PlacementKey, Ranks> ranks, long mi
     static Selection atLsn(TableHistory table, Chain chain, KeyRange range, long lsn)
             throws NotRestorableException {
         Span span = chain.span();
-        if (span == null || lsn > chain.reachedLsn() || !gives(chain, span.floor(), lsn)) {
+        if (span == null
+                || lsn > chain.reachedLsn()
+                || !gives(chain, span.floor(), lsn)
+                || table.isInDoubt(new Span(range, span.floor(), 0, 0))) {
             throw notAt(chain.group(), lsn);
         }
         for (Chain other : table.chains()) {

@@ -82,6 +82,7 @@ class ArchiveModelTest {
         private final List<Deque<List<ArchiveRecord>>> spools = new ArrayList<>();
         private final Map<GroupId, Long> baseOrderedMicros = new HashMap<>();
         private final Map<TableId, Long> latestMicros = new HashMap<>();
+        private final Map<String, byte[]> originals = new HashMap<>();
         private long ids = 10;
         private @Nullable Deposed deposed;
         private @Nullable SlowRead slowRead;
@@ -289,11 +290,15 @@ class ArchiveModelTest {
         }
 
         private void lose(ModelTable table, ModelTable.Group group, int node) throws IOException {
-            switch (random.nextInt(8)) {
+            switch (random.nextInt(10)) {
+                case 8 -> {
+                    originals.forEach(archive.store::replace);
+                    originals.clear();
+                }
                 case 0, 1 -> Arrays.fill(group.spooled, group.lsn());
                 case 2 -> spools.get(node).clear();
                 case 3, 4 -> damage(LogObjectName.prefix(TestArchive.CLUSTER));
-                case 5 -> {
+                case 5, 9 -> {
                     // The check reads only what a manifest names, so no merge may be under way.
                     quiet();
                     damage(archive.epoch().layersPrefix());
@@ -310,10 +315,12 @@ class ArchiveModelTest {
             if (names.isEmpty()) {
                 return;
             }
+            String name = any(names);
+            originals.putIfAbsent(name, archive.store.objects.read(name));
             if (random.nextBoolean()) {
-                archive.store.objects.delete(any(names));
+                archive.store.objects.delete(name);
             } else {
-                archive.store.flipBit(any(names));
+                archive.store.flipBit(name);
             }
         }
 

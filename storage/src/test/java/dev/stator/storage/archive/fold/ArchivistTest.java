@@ -15,10 +15,9 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
-import dev.stator.storage.archive.layer.PartFormat;
+import dev.stator.storage.archive.layer.PartCheck;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
-import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.read.ArchivedItems;
 import dev.stator.storage.archive.read.NotRestorableException;
@@ -278,10 +277,11 @@ class ArchivistTest {
         store.flipBit(archive.upload(2, entry));
         archive.upload(1, entry, log.mark());
         archive.drain();
+        archive.drainAfter(HOLE_WAIT);
 
         assertThat(findings(false))
                 .containsExactlyInAnyOrder(Kind.OBJECT_MISSING, Kind.OBJECT_ALTERED);
-        assertThat(log.textsAt(archive.nowMicros)).containsExactly("a", "b");
+        assertThat(log.textsAt(archive.nowMicros - HOLE_WAIT)).containsExactly("a", "b");
     }
 
     @Test
@@ -295,9 +295,7 @@ class ArchivistTest {
             byte[] altered = Arrays.copyOf(sound, Math.max(sound.length, i + 1));
             altered[i] ^= 1;
             store.replace(name, altered);
-            assertThatThrownBy(() -> PartFormat.check(epoch, layer.id(), layer.parts().getFirst()))
-                    .as("byte %d", i)
-                    .isInstanceOf(DamagedObjectException.class);
+            assertThat(PartCheck.damageOf(epoch, layer, 0)).as("byte %d", i).isPresent();
         }
     }
 
@@ -392,6 +390,7 @@ class ArchivistTest {
 
     @Test
     void aReadOutlastsADamagedLatestManifest() throws IOException {
+        archive.level = 9;
         uploadAndFold(1, "a");
         long moment = uploadAndFold(2, "b");
         ArchivedItems items = archive.reader().at(log.table, KeyRange.ALL, moment);

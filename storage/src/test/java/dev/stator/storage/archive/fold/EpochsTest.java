@@ -109,11 +109,14 @@ class EpochsTest {
 
     @Test
     void aSuccessorFallsBackOnTheManifestBeforeADamagedOne() throws IOException {
+        archive.level = 9;
         log.fill(0, 3, 10);
         long kept = archive.nowMicros;
         log.fill(3, 6, 10);
         store.flipBit(store.names(manifests.prefix()).getLast());
         archive.succeed();
+        archive.drain();
+        archive.drainAfter(archive.options.holeWaitMicros() / 2);
 
         assertThat(archive.drain().findings())
                 .extracting(ArchiveStatus.Finding::kind)
@@ -131,17 +134,17 @@ class EpochsTest {
     @Test
     void aManifestOfALaterReleaseIsAnErrorAndNoDamage() {
         String name = manifests.nameOf(1);
-        byte[] sealed = BlockSeal.PLAIN.seal(name, 2, new byte[1]);
+        byte[] sealed = BlockSeal.PLAIN.seal(name, 3, new byte[1]);
         store.replace(
                 name,
                 ByteBuffer.allocate(8 + sealed.length)
                         .putInt(0x53544D46)
-                        .putInt(2)
+                        .putInt(3)
                         .put(sealed)
                         .array());
 
         assertWritesNothing(State.OPENING);
-        assertThat(archive.archivist.status().lastError()).contains("has version 2 of the format");
+        assertThat(archive.archivist.status().lastError()).contains("has version 3 of the format");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.storage.archive.objects.MemoryObjectStore;
+import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -16,6 +17,11 @@ final class FaultyStore implements ObjectStore {
     double failureRate;
     Predicate<String> isUnreadable = _ -> false;
     Predicate<String> isRefused = _ -> false;
+
+    /** So many of the next reads of the objects below get a wrong answer. */
+    int wrongAnswers;
+
+    Predicate<String> isAnsweredWrongly = _ -> true;
     long requests;
     long createdBytes;
 
@@ -56,13 +62,26 @@ final class FaultyStore implements ObjectStore {
     @Override
     public byte[] read(String name) throws IOException {
         requestRead(name);
-        return objects.read(name);
+        return answer(name, objects.read(name));
     }
 
     @Override
     public byte[] read(String name, long offset, int length) throws IOException {
         requestRead(name);
-        return objects.read(name, offset, length);
+        return answer(name, objects.read(name, offset, length));
+    }
+
+    private byte[] answer(String name, byte[] right) throws IOException {
+        if (wrongAnswers == 0 || !isAnsweredWrongly.test(name)) {
+            return right;
+        }
+        wrongAnswers--;
+        if (random.nextBoolean()) {
+            throw new MissingObjectException(name);
+        }
+        byte[] wrong = right.clone();
+        wrong[random.nextInt(wrong.length)] ^= 1;
+        return wrong;
     }
 
     @Override

@@ -161,6 +161,7 @@ class OldArchiveTest {
 
     @Test
     void aDamagedManifestGivesWayToTheOneBefore() throws IOException {
+        archive.level = 9;
         fold(1, "one");
         fold(2, "two");
         alter(names("/manifests/").getLast());
