@@ -128,6 +128,12 @@ class ConfigurationPageTest {
             Map.ofEntries(
                     Map.entry("archive", "s3://bucket/prefix"),
                     Map.entry("archiveEndpoint", "http://127.0.0.1:9000"),
+                    Map.entry("archiveProfile", "backups"),
+                    Map.entry("archiveRegion", "garage"),
+                    Map.entry("archiveAddressing", "host"),
+                    Map.entry("bucketProfile", "backups"),
+                    Map.entry("bucketRegion", "garage"),
+                    Map.entry("bucketAddressing", "host"),
                     Map.entry("archiveKeyFile", "archive.key"),
                     Map.entry("archiveSize", "64"),
                     Map.entry("archiveSpool", "64"),

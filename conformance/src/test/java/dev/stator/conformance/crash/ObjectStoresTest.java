@@ -17,16 +17,16 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,26 +36,28 @@ class ObjectStoresTest {
     private static final byte[] TEXT = "0123456789".getBytes(UTF_8);
 
     @TempDir private static Path directory;
-    private static @Nullable Minio started;
+    private static final Map<Kind, S3Process> STARTED = new EnumMap<>(Kind.class);
 
     enum Kind {
         MEMORY,
         DIRECTORY,
-        MINIO
+        MINIO,
+        SEAWEEDFS
     }
 
-    private static Minio minio() throws IOException {
-        if (started == null) {
-            started = new Minio(directory.resolve("minio"));
+    private static S3Process server(Kind kind) throws IOException {
+        S3Process server = STARTED.get(kind);
+        if (server == null) {
+            Path own = directory.resolve(kind.name());
+            server = kind == Kind.MINIO ? new Minio(own) : new SeaweedFs(own);
+            STARTED.put(kind, server);
         }
-        return started;
+        return server;
     }
 
     @AfterAll
-    static void stopMinio() {
-        if (started != null) {
-            started.close();
-        }
+    static void stopServers() {
+        STARTED.values().forEach(S3Process::close);
     }
 
     private static ObjectStore empty(Kind kind) throws IOException {
@@ -63,13 +65,22 @@ class ObjectStoresTest {
         return switch (kind) {
             case MEMORY -> new MemoryObjectStore();
             case DIRECTORY -> new DirectoryObjectStore(directory.resolve(name));
-            case MINIO -> minio().store(Minio.BUCKET, name + "/");
+            case MINIO, SEAWEEDFS -> server(kind).store(S3Process.BUCKET, name + "/");
         };
     }
 
-    @Test
-    void aBucketOfExportsHasAnyKeyAndTellsItsRefusals() throws IOException {
-        Bucket bucket = minio().bucket(Minio.BUCKET, true);
+    @ParameterizedTest
+    @EnumSource(names = {"MINIO", "SEAWEEDFS"})
+    void aRealStorePassesTheProbe(Kind kind) throws IOException {
+        var store = server(kind).store(S3Process.BUCKET, "probed/");
+        assertThat(store.faults("p/")).isEmpty();
+        assertThat(store.list("", "", 5)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MINIO", "SEAWEEDFS"})
+    void aBucketOfExportsHasAnyKeyAndTellsItsRefusals(Kind kind) throws IOException {
+        Bucket bucket = server(kind).bucket(S3Process.BUCKET, true);
         String key = "a b+c%2F?#水/x";
         bucket.write(key, TEXT, TransferSpec.Sse.NONE);
         Bucket.Listed listed = bucket.find(key).orElseThrow();
@@ -81,9 +92,9 @@ class ObjectStoresTest {
         assertThatThrownBy(() -> bucket.read(listed, 7, 3)).hasMessageContaining("was replaced");
         assertThatThrownBy(() -> bucket.write("../other/x", TEXT, TransferSpec.Sse.NONE))
                 .hasMessageStartingWith("S3AccessDenied");
-        assertThatThrownBy(() -> minio().bucket("none", true).list("", ""))
+        assertThatThrownBy(() -> server(kind).bucket("none", true).list("", ""))
                 .hasMessageStartingWith("S3NoSuchBucket");
-        assertThatThrownBy(() -> minio().bucket(Minio.BUCKET, false).list("", ""))
+        assertThatThrownBy(() -> server(kind).bucket(S3Process.BUCKET, false).list("", ""))
                 .hasMessageStartingWith("S3AccessDenied");
     }
 
@@ -190,12 +201,14 @@ class ObjectStoresTest {
         }
     }
 
-    @Test
-    void aWrongBucketOrSecretIsNamedAndMakesNoObjectMissing() throws IOException {
-        assertThatThrownBy(() -> minio().store("other", "").read("a"))
+    @ParameterizedTest
+    @EnumSource(names = {"MINIO", "SEAWEEDFS"})
+    void aWrongBucketOrSecretIsNamedAndMakesNoObjectMissing(Kind kind) throws IOException {
+        assertThatThrownBy(() -> server(kind).store("other", "").read("a"))
                 .isExactlyInstanceOf(AccessDeniedException.class)
                 .hasMessageContainingAll("s3://other/", "NoSuchBucket");
-        assertThatThrownBy(() -> minio().store(Minio.BUCKET, "", "wrong").create("a", TEXT))
+        assertThatThrownBy(
+                        () -> server(kind).store(S3Process.BUCKET, "", "wrong").create("a", TEXT))
                 .isExactlyInstanceOf(AccessDeniedException.class)
                 .hasMessageContaining("SignatureDoesNotMatch");
     }

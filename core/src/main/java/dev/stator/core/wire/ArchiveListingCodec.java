@@ -24,7 +24,8 @@ final class ArchiveListingCodec {
                             Finding.Kind.OBJECT_ALTERED,
                             Finding.Kind.CONTRADICTED,
                             Finding.Kind.TOO_LARGE,
-                            Finding.Kind.LATE_WRITE));
+                            Finding.Kind.LATE_WRITE,
+                            Finding.Kind.STORE_UNFIT));
 
     private ArchiveListingCodec() {}
 

@@ -4,6 +4,7 @@ import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -78,6 +79,26 @@ public record ArchiveStatus(
 
     public Optional<Window> windowOf(TableId table) {
         return windows.stream().filter(window -> window.table().equals(table)).findFirst();
+    }
+
+    /** Returns this status with one more finding, as its first. */
+    public ArchiveStatus with(Finding finding) {
+        List<Finding> all = new ArrayList<>(findings);
+        if (all.size() >= FINDINGS_MAX) {
+            all.removeFirst();
+        }
+        all.addFirst(finding);
+        return new ArchiveStatus(
+                epoch,
+                token,
+                state,
+                lastError,
+                manifest,
+                windows,
+                all,
+                wantedBases,
+                check,
+                moments);
     }
 
     public ArchiveStatus withoutWindows(String error) {
@@ -210,6 +231,8 @@ public record ArchiveStatus(
             CONTRADICTED,
             /** A table does not fit into the archive's bound of size, and is given up. */
             TOO_LARGE,
+            /** The object store does not do what the archive relies on. No manifest holds this. */
+            STORE_UNFIT,
             /** A leader has stamped a write with a time that was settled already. */
             LATE_WRITE
         }

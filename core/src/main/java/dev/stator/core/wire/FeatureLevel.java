@@ -128,6 +128,9 @@ public final class FeatureLevel {
     /** The record of the archive's epoch names its place, and the epochs before it. */
     public static final int EARLIER_EPOCHS = 10;
 
+    /** The archivist probes its store, and has a finding if the store is not fit. */
+    public static final int STORE_PROBE = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

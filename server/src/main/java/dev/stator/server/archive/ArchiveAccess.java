@@ -27,4 +27,5 @@ public record ArchiveAccess(
         long settleLagMillis,
         OptionalLong spoolBytesMax,
         long sizeBytesMax,
-        Place.Opener oldPlaces) {}
+        Place.Opener oldPlaces,
+        StoreProbe probe) {}

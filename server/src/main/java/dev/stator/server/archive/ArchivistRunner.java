@@ -3,6 +3,7 @@ package dev.stator.server.archive;
 import dev.stator.core.admission.Pace;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.storage.archive.fold.Archivist;
 import dev.stator.storage.archive.fold.ArchivistOptions;
 import java.util.Optional;
@@ -41,6 +42,7 @@ final class ArchivistRunner implements AutoCloseable {
     private boolean isStarted;
 
     // The archivist's thread owns these.
+    private final StoreFitness fitness;
     private @Nullable Archivist archivist;
     private long restartAtNanos = System.nanoTime();
     private String lastError = "";
@@ -48,6 +50,7 @@ final class ArchivistRunner implements AutoCloseable {
     ArchivistRunner(
             String node, ArchiveAccess access, long memoryBytes, DoubleSupplier clientLoad) {
         this.access = access;
+        this.fitness = new StoreFitness(access.probe(), access.cluster());
         long holeMillis = Math.max(HOLE_MILLIS_MIN, HOLE_UPLOADS * access.uploadPeriodMillis());
         this.options =
                 ArchivistOptions.of(memoryBytes)
@@ -103,7 +106,11 @@ final class ArchivistRunner implements AutoCloseable {
             }
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
             boolean hasMore = archivist.step(present, nowMicros, System.nanoTime());
-            publish(archivist.status());
+            ArchiveStatus told = archivist.status();
+            if (present.level() >= FeatureLevel.STORE_PROBE && told.lastError().isEmpty()) {
+                fitness.probeIfDue(System.nanoTime());
+            }
+            publish(fitness.finding().map(told::with).orElse(told));
             return hasMore ? 0 : IDLE_MILLIS;
         } catch (RuntimeException e) {
             archivist = null;

@@ -1,18 +1,17 @@
 package dev.stator.server.archive;
 
 import dev.stator.server.config.ArchiveLocation;
+import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.old.Place;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
@@ -23,12 +22,12 @@ public final class OldPlaces implements Place.Opener {
     /** Each bucket's store has a client with connections of its own. */
     private static final int BUCKETS_MAX = 16;
 
-    private final Optional<URI> endpoint;
+    private final ArchiveSettings settings;
     private final BlockSeal seal;
     private final SequencedMap<ArchiveLocation.Bucket, ObjectStore> buckets = new LinkedHashMap<>();
 
-    public OldPlaces(Optional<URI> endpoint, BlockSeal seal) {
-        this.endpoint = endpoint;
+    public OldPlaces(ArchiveSettings settings, BlockSeal seal) {
+        this.settings = settings;
         this.seal = seal;
     }
 
@@ -57,7 +56,7 @@ public final class OldPlaces implements Place.Opener {
 
     private synchronized ObjectStore storeOf(ArchiveLocation.Bucket bucket) {
         ObjectStore store =
-                buckets.computeIfAbsent(bucket, _ -> S3ObjectStore.of(bucket, endpoint));
+                buckets.computeIfAbsent(bucket, _ -> S3ObjectStore.of(bucket, settings));
         if (buckets.size() > BUCKETS_MAX) {
             buckets.pollFirstEntry();
         }

@@ -1,6 +1,5 @@
 package dev.stator.server.archive;
 
-import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.DataLocation;
@@ -15,6 +14,7 @@ import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -39,6 +39,7 @@ public final class ProcessArchive {
     private final String location;
     private final BlockSeal seal;
     private final CountingObjectStore store;
+    private final StoreProbe probe;
     private final boolean isEmbedded;
     private final long sizeBytesMax;
 
@@ -50,10 +51,8 @@ public final class ProcessArchive {
             long sizeBytesMax) {
         this.settings = settings;
         this.location = location;
-        this.seal =
-                settings.keyFile()
-                        .map(file -> new BlockSeal(ArchiveKeyFile.read(file)))
-                        .orElse(BlockSeal.PLAIN);
+        this.seal = settings.readKeys();
+        this.probe = store instanceof StoreProbe own ? own : _ -> List.of();
         this.store = new CountingObjectStore(store);
         this.isEmbedded = isEmbedded;
         this.sizeBytesMax = sizeBytesMax;
@@ -103,7 +102,7 @@ public final class ProcessArchive {
 
     private static ObjectStore open(ArchiveSettings settings) throws StartException {
         return switch (settings.location().orElseThrow()) {
-            case ArchiveLocation.Bucket bucket -> S3ObjectStore.of(bucket, settings.endpoint());
+            case ArchiveLocation.Bucket bucket -> S3ObjectStore.of(bucket, settings);
             case ArchiveLocation.Directory(Path path) -> {
                 DirectoryObjectStore store = new DirectoryObjectStore(path);
                 try {
@@ -135,7 +134,8 @@ public final class ProcessArchive {
                 Long.getLong(SETTLE_PROPERTY, isEmbedded ? 0 : NODE_SETTLE_MILLIS),
                 bytes(settings.spoolMib()),
                 sizeBytesMax,
-                new OldPlaces(settings.endpoint(), seal));
+                new OldPlaces(settings, seal),
+                probe);
     }
 
     /** Returns the requests of this process. */

@@ -1,253 +1,290 @@
 package dev.stator.server.archive;
 
+import dev.stator.server.archive.S3Requests.Content;
 import dev.stator.server.config.ArchiveLocation.Bucket;
+import dev.stator.server.config.ArchiveSettings;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
+import dev.stator.storage.archive.objects.MissingPlaceException;
 import dev.stator.storage.archive.objects.ObjectNames;
 import dev.stator.storage.archive.objects.ObjectStore;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.AccessDeniedException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.core.ResponseInputStream;
-import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
-import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.services.s3.model.S3Exception;
-import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * An object store in a bucket of S3, or of a store that speaks its API. The store must support
- * {@code If-None-Match} on PutObject. The first request builds the client, which takes about a
- * second.
+ * An object store in a bucket of S3, or of a store that speaks its API. An object is missing only
+ * by NoSuchKey, and too short or too long only if a list says so too.
  */
-public final class S3ObjectStore implements ObjectStore {
+public final class S3ObjectStore implements ObjectStore, StoreProbe {
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
-    /** A list gives up among so many pages of objects with foreign names. */
-    private static final int PAGES_MAX = 1_000;
+    /** How often an object is read before it counts as that of another writer. */
+    private static final int COMPARISONS = 3;
 
-    private interface Call<T> {
-        T make(S3Client client) throws IOException;
-    }
+    private static final Pattern S3_TAG = Pattern.compile("\"?\\p{XDigit}{32}(-[0-9]+)?\"?");
+    private static final String IGNORES_RANGE =
+            " ignores the Range of a read, so the archive cannot be read there";
 
     private final Bucket bucket;
-    private final Supplier<S3Client> connect;
-    private @Nullable S3Client client;
+    private final S3Requests requests;
+    private volatile boolean ignoresConditions;
 
-    private S3ObjectStore(Bucket bucket, Supplier<S3Client> connect) {
+    public S3ObjectStore(Bucket bucket, S3Server server) {
         this.bucket = bucket;
-        this.connect = connect;
+        this.requests = new S3Requests(server, bucket.name());
     }
 
     /** Returns the interface, so that a process without a bucket loads no class of the SDK. */
-    static ObjectStore of(Bucket bucket, Optional<URI> endpoint) {
-        return new S3ObjectStore(bucket, () -> S3Clients.ofEnvironment(endpoint).build());
-    }
-
-    /** Returns a store that signs with these credentials, not with those of the environment. */
-    public static ObjectStore of(Bucket bucket, URI endpoint, AwsCredentialsProvider credentials) {
-        return new S3ObjectStore(
-                bucket,
-                () ->
-                        S3Clients.ofEnvironment(Optional.of(endpoint))
-                                .credentialsProvider(credentials)
-                                .build());
+    static ObjectStore of(Bucket bucket, ArchiveSettings settings) {
+        return new S3ObjectStore(bucket, new S3Server(settings.endpoint(), settings.access()));
     }
 
     @Override
     public boolean create(String name, byte[] bytes) throws IOException {
         ObjectNames.checkCreate(name, bytes);
-        PutObjectRequest request =
-                PutObjectRequest.builder()
-                        .bucket(bucket.name())
-                        .key(keyOf(name))
-                        .ifNoneMatch("*")
-                        .contentMD5(md5(bytes))
-                        .build();
-        RequestBody body =
-                RequestBody.fromContentProvider(
-                        () -> new ByteArrayInputStream(bytes),
-                        bytes.length,
-                        "application/octet-stream");
-        return call(s3 -> {
-            try {
-                s3.putObject(request, body);
-                return true;
-            } catch (SdkException | UncheckedIOException e) {
-                return isOwn(name, bytes, e);
+        try {
+            if (ignoresConditions && requests.find(keyOf(name)).isPresent()) {
+                return isOwn(
+                        name, bytes, new IOException(bucket + name + " is listed, and missing"));
             }
-        });
+            putIfAbsent(name, bytes);
+            return true;
+        } catch (S3Failure e) {
+            if (e.status() == HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+                throw new IOException(
+                        bucket
+                                + " refuses conditional writes (If-None-Match), which the archive needs: "
+                                + e.getMessage(),
+                        e);
+            }
+            // A store may refuse the name before it has read a large body, which the client sees
+            // as a broken connection.
+            if (e.status() == HttpURLConnection.HTTP_PRECON_FAILED
+                    || (e.status() == 0 && !e.isUnanswered())) {
+                return isOwn(name, bytes, outage(e));
+            }
+            throw outage(e);
+        }
     }
 
-    /**
-     * Decides a create that has failed, if the name is taken. A store may refuse the name before it
-     * has read a large body, which the client sees as a broken connection.
-     */
-    private boolean isOwn(String name, byte[] bytes, RuntimeException failure) throws IOException {
-        boolean mayBeTaken =
-                failure instanceof S3Exception refusal
-                        ? refusal.statusCode() == HttpURLConnection.HTTP_PRECON_FAILED
-                        : !S3Clients.isUnanswered(failure);
+    private void putIfAbsent(String name, byte[] bytes) throws S3Failure {
+        requests.put(keyOf(name), bytes, request -> request.ifNoneMatch("*"));
+    }
+
+    /** Decides a create whose name may be taken. The failure stands unless the answers agree. */
+    private boolean isOwn(String name, byte[] bytes, IOException failure) throws IOException {
         try {
-            if (mayBeTaken) {
-                return Arrays.equals(read(name), bytes);
+            byte[] before = bytes;
+            boolean isConfirmed = false;
+            for (int i = 0; i < COMPARISONS; i++) {
+                byte[] found = read(name);
+                if (Arrays.equals(found, bytes)) {
+                    return true;
+                }
+                isConfirmed = Arrays.equals(found, before);
+                before = found;
+            }
+            if (isConfirmed) {
+                return false;
             }
         } catch (MissingObjectException _) {
-            // The name is free, so the failure stands.
+            // The name is free.
         }
         throw failure;
-    }
-
-    private static String md5(byte[] bytes) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("MD5").digest(bytes));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     @Override
     public byte[] read(String name) throws IOException {
         ObjectNames.check(name);
-        return call(s3 -> get(s3, name, getRequest(name).build()));
+        try {
+            Content content = requests.get(keyOf(name), OBJECT_BYTES_MAX, _ -> {});
+            long size = content.head().contentLength();
+            if ((!isUsual(content.head()) || !content.isOfSize(size) || size > OBJECT_BYTES_MAX)
+                    && listedSize(name) != size) {
+                throw S3Requests.foreignAnswer("GetObject");
+            }
+            if (size > OBJECT_BYTES_MAX) {
+                throw DamagedObjectException.tooLarge(name, size);
+            }
+            return content.bytes();
+        } catch (S3Failure e) {
+            throw e.isNoSuchKey() ? new MissingObjectException(name) : outage(e);
+        }
     }
 
     @Override
     public byte[] read(String name, long offset, int length) throws IOException {
         ObjectNames.checkRange(name, offset, length);
+        try {
+            Content content = getRange(name, offset, length);
+            boolean isRange = content.isRange(offset, length);
+            if (isRange && isUsual(content.head())) {
+                return content.bytes();
+            }
+            if (content.isOfSize(sizeThatReaches(name, offset + length))) {
+                if (isRange) {
+                    return content.bytes();
+                }
+                if (content.head().contentRange() == null) {
+                    throw new InterruptedIOException(bucket + IGNORES_RANGE);
+                }
+            }
+            throw S3Requests.foreignAnswer("GetObject");
+        } catch (S3Failure e) {
+            if (e.status() == RANGE_NOT_SATISFIABLE) {
+                var _ = sizeThatReaches(name, offset + length);
+            }
+            throw e.isNoSuchKey() ? new MissingObjectException(name) : outage(e);
+        }
+    }
+
+    private Content getRange(String name, long offset, int length) throws S3Failure {
         String range = "bytes=" + offset + "-" + (offset + length - 1);
-        byte[] bytes = call(s3 -> get(s3, name, getRequest(name).range(range).build()));
-        if (bytes.length < length) {
-            throw DamagedObjectException.endsBefore(name, offset + length);
-        }
-        if (bytes.length > length) {
-            throw new IOException(bucket + " does not support reads of a range");
-        }
-        return bytes;
+        return requests.get(keyOf(name), length, request -> request.range(range));
     }
 
-    private GetObjectRequest.Builder getRequest(String name) {
-        return GetObjectRequest.builder().bucket(bucket.name()).key(keyOf(name));
+    /** A web server's page may have an ETag too, and may come in ranges. */
+    private static boolean isUsual(GetObjectResponse head) {
+        return head.eTag() != null
+                && S3_TAG.matcher(head.eTag()).matches()
+                && (head.contentType() == null || head.contentType().endsWith("/octet-stream"));
     }
 
-    private byte[] get(S3Client s3, String name, GetObjectRequest request) throws IOException {
-        try (ResponseInputStream<GetObjectResponse> body = s3.getObject(request)) {
-            Long size = body.response().contentLength();
-            if (size == null || size > OBJECT_BYTES_MAX) {
-                body.abort();
-                throw size == null
-                        ? new IOException(bucket + " has answered without a length")
-                        : DamagedObjectException.tooLarge(name, size);
-            }
-            byte[] bytes = new byte[size.intValue()];
-            if (body.readNBytes(bytes, 0, bytes.length) < bytes.length) {
-                throw new IOException(bucket + " has cut its answer short");
-            }
-            return bytes;
-        } catch (NoSuchKeyException _) {
-            throw new MissingObjectException(name);
-        } catch (S3Exception e) {
-            if (e.statusCode() == RANGE_NOT_SATISFIABLE) {
-                return new byte[0];
-            }
-            throw e;
+    private long sizeThatReaches(String name, long end) throws IOException {
+        long size = listedSize(name);
+        if (size < end) {
+            throw DamagedObjectException.endsBefore(name, end);
+        }
+        return size;
+    }
+
+    private long listedSize(String name) throws IOException {
+        try {
+            return requests.find(keyOf(name))
+                    .orElseThrow(() -> S3Requests.foreignAnswer("GetObject"))
+                    .size();
+        } catch (S3Failure e) {
+            throw outage(e);
         }
     }
 
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
         ObjectNames.checkList(prefix, limit);
-        ListObjectsV2Request.Builder request =
-                ListObjectsV2Request.builder().bucket(bucket.name()).prefix(keyOf(prefix));
-        if (after.startsWith(prefix) && !after.isEmpty()) {
-            request.startAfter(keyOf(after));
-        } else if (after.compareTo(prefix) > 0) {
+        if (!after.startsWith(prefix) && after.compareTo(prefix) > 0) {
             return List.of();
         }
-        List<Listed> found = new ArrayList<>();
-        for (int pages = 0; pages < PAGES_MAX; pages++) {
-            request.maxKeys(limit - found.size());
-            ListObjectsV2Response page = call(s3 -> s3.listObjectsV2(request.build()));
-            for (S3Object object : page.contents()) {
-                String name = object.key().substring(bucket.prefix().length());
-                if (ObjectNames.isValid(name)) {
-                    found.add(new Listed(name, object.size()));
-                }
-            }
-            if (found.size() >= limit || !Boolean.TRUE.equals(page.isTruncated())) {
-                return found;
-            }
-            request.continuationToken(page.nextContinuationToken());
+        String from = after.startsWith(prefix) && !after.isEmpty() ? keyOf(after) : "";
+        try {
+            return requests
+                    .list(keyOf(prefix), from, limit, key -> ObjectNames.isValid(nameOf(key)))
+                    .stream()
+                    .map(object -> new Listed(nameOf(object.key()), object.size()))
+                    .toList();
+        } catch (S3Failure e) {
+            throw e.code().equals("NoSuchBucket")
+                    ? new MissingPlaceException(bucket + ": " + e.getMessage(), e)
+                    : outage(e);
         }
-        throw new IOException(bucket + prefix + " has too many objects of other programs");
     }
 
     @Override
     public void delete(String name) throws IOException {
         ObjectNames.check(name);
-        call(s3 -> {
-            try {
-                s3.deleteObject(request -> request.bucket(bucket.name()).key(keyOf(name)));
-            } catch (NoSuchKeyException _) {
-                // Amazon S3 answers with success here, and some other stores do not.
+        try {
+            requests.delete(keyOf(name));
+        } catch (S3Failure e) {
+            throw outage(e);
+        }
+    }
+
+    @Override
+    public List<String> faults(String folder) throws IOException {
+        String first = folder + "a/1";
+        String second = folder + "b/1";
+        byte[] bytes = {1, 2, 3};
+        List<String> faults = new ArrayList<>();
+        create(first, bytes);
+        create(second, bytes);
+        try {
+            ignoresConditions = overwrites(first);
+            if (ignoresConditions) {
+                faults.add(
+                        bucket
+                                + " ignores conditional writes (If-None-Match), so two nodes can overwrite each other's manifests");
             }
-            return name;
-        });
+            if (!namesAfter(folder, first).equals(Set.of(second))
+                    || !namesAfter(folder, folder + "a/~").equals(Set.of(second))) {
+                faults.add(
+                        bucket
+                                + " ignores or misapplies start-after, so lists of a large archive are slow or incomplete");
+            }
+            if (getRange(second, 1, 1).head().contentLength() == bytes.length) {
+                faults.add(bucket + IGNORES_RANGE);
+            }
+        } catch (S3Failure e) {
+            throw outage(e);
+        }
+        delete(first);
+        delete(second);
+        return faults;
+    }
+
+    private boolean overwrites(String name) throws S3Failure {
+        try {
+            putIfAbsent(name, new byte[1]);
+            return true;
+        } catch (S3Failure e) {
+            if (e.status() != HttpURLConnection.HTTP_PRECON_FAILED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private Set<String> namesAfter(String folder, String after) throws S3Failure {
+        Set<String> names = new TreeSet<>();
+        for (var pages = requests.new Pages(keyOf(folder), keyOf(after)); pages.hasNext(); ) {
+            pages.next().stream()
+                    .map(object -> nameOf(object.key()))
+                    .filter(ObjectNames::isValid)
+                    .forEach(names::add);
+        }
+        return names;
     }
 
     private String keyOf(String name) {
         return bucket.prefix() + name;
     }
 
-    private <T> T call(Call<T> call) throws IOException {
-        try {
-            return call.make(client());
-        } catch (SdkException | UncheckedIOException e) {
-            IOException failure = failureOf(e, bucket + ": " + S3Clients.describe(e));
-            failure.initCause(e);
-            throw failure;
-        }
+    private String nameOf(String key) {
+        return key.substring(bucket.prefix().length());
     }
 
-    private static IOException failureOf(RuntimeException cause, String message) {
-        if (cause instanceof S3Exception refusal
-                && refusal.statusCode() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
-            return new AccessDeniedException(null, null, message);
+    /**
+     * Only a cut answer or a server error of S3 itself is a plain {@link IOException}, which the
+     * archivist holds against the object if it lasts.
+     */
+    private IOException outage(S3Failure cause) {
+        String message = bucket + ": " + cause.getMessage();
+        IOException outage;
+        if (cause.code().isEmpty() && !cause.isCutShort()) {
+            outage = new InterruptedIOException(message);
+        } else if (cause.status() > 0 && cause.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
+            outage = new AccessDeniedException(null, null, message);
+        } else {
+            outage = new IOException(message);
         }
-        return S3Clients.isUnanswered(cause)
-                ? new InterruptedIOException(message)
-                : new IOException(message);
-    }
-
-    private synchronized S3Client client() throws IOException {
-        if (client == null) {
-            try {
-                client = connect.get();
-            } catch (RuntimeException e) { // The SDK has no one type for a wrong profile or URL.
-                throw new IOException(bucket + ": " + S3Clients.describe(e), e);
-            }
-        }
-        return client;
+        outage.initCause(cause);
+        return outage;
     }
 }

@@ -10,6 +10,7 @@ import dev.stator.server.config.Credential;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.NodeConfig;
+import dev.stator.server.config.S3Access;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.storage.transfer.Bucket;
@@ -77,6 +78,11 @@ public final class Buckets {
     static Optional<Buckets> of(BucketSettings settings, ArchiveSettings archive, List<Path> own)
             throws StartException {
         Map<String, List<String>> accounts = settings.accounts();
+        if (!settings.access().equals(S3Access.NONE)
+                && !(settings.store().orElse(null) instanceof BucketStore.Server)) {
+            throw wrong(
+                    "bucketProfile, bucketRegion and bucketAddressing need an S3 server as bucketStore");
+        }
         switch (settings.store().orElse(null)) {
             case null -> {
                 if (!accounts.isEmpty()) {
@@ -106,7 +112,7 @@ public final class Buckets {
                                     + bucket.name()
                                     + " holds the archive, which clients must not reach: take it out of buckets");
                 }
-                return Optional.of(new Buckets(accounts, S3Buckets.at(endpoint)));
+                return Optional.of(new Buckets(accounts, S3Bucket.at(endpoint, settings.access())));
             }
         }
     }

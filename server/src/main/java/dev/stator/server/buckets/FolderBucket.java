@@ -156,9 +156,7 @@ final class FolderBucket implements Bucket {
 
     private byte[] read(SecureDirectoryStream<Path> folder, Listed object, long offset, int length)
             throws IOException {
-        if (!find(folder, object.key()).equals(Optional.of(object))) {
-            throw BucketException.changed(object.key());
-        }
+        checkUnchanged(folder, object);
         byte[] bytes = new byte[length];
         try (SeekableByteChannel file =
                 folder.newByteChannel(
@@ -175,7 +173,15 @@ final class FolderBucket implements Bucket {
                 at += read;
             }
         }
+        checkUnchanged(folder, object);
         return bytes;
+    }
+
+    private void checkUnchanged(SecureDirectoryStream<Path> folder, Listed object)
+            throws IOException {
+        if (!find(folder, object.key()).equals(Optional.of(object))) {
+            throw BucketException.changed(object.key());
+        }
     }
 
     /** A folder encrypts nothing. */

@@ -28,6 +28,7 @@ final class ArchiveOptions {
                     .paramLabel("URL")
                     .description("Reach the archive's bucket at this address, not at Amazon S3.")
                     .build();
+    private final S3AccessOptions access = new S3AccessOptions();
     private final OptionSpec keyFile =
             OptionSpec.builder("--archive-key-file")
                     .type(Path.class)
@@ -63,6 +64,7 @@ final class ArchiveOptions {
 
     void addToNode(CommandSpec spec) {
         spec.addOption(location).addOption(endpoint).addOption(keyFile).addOption(spool);
+        access.options().forEach(spec::addOption);
         spec.addOption(bucketStore);
     }
 
@@ -78,7 +80,8 @@ final class ArchiveOptions {
                         Optional.ofNullable(endpoint.getValue()),
                         Optional.ofNullable(keyFile.getValue()),
                         Optional.ofNullable(spool.getValue()),
-                        Optional.ofNullable(size.getValue()))
+                        Optional.ofNullable(size.getValue()),
+                        access.given())
                 .over(ofFile);
     }
 

@@ -18,13 +18,11 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.archive.OldPlaces;
-import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.launch.StartFailures;
 import dev.stator.server.recover.VerifyState;
-import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.WrongKeyException;
 import dev.stator.storage.archive.old.Inventory;
 import dev.stator.storage.archive.old.Moments;
@@ -45,6 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -78,6 +77,7 @@ final class ArchiveVerification {
                     .type(URI.class)
                     .converters(SharedOptions.converter(ArchiveSettings::endpoint))
                     .build();
+    private final S3AccessOptions access = new S3AccessOptions();
     private final OptionSpec keyFile =
             text("--archive-key-file", "FILE", "Decrypt the archive with the keys of this file.")
                     .type(Path.class)
@@ -100,7 +100,10 @@ final class ArchiveVerification {
     }
 
     private List<OptionSpec> options() {
-        return List.of(place, endpoint, keyFile, cluster, backup);
+        return Stream.concat(
+                        Stream.of(place, endpoint, keyFile, cluster, backup),
+                        access.options().stream())
+                .toList();
     }
 
     void addTo(CommandSpec spec) {
@@ -118,18 +121,16 @@ final class ArchiveVerification {
         }
         Optional<URI> address = Optional.ofNullable(endpoint.getValue());
         ArchiveLocation location = ArchiveLocation.parse(name, Path::of);
-        new ArchiveSettings(
-                        Optional.of(location),
-                        address,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty())
-                .checked();
-        Path keys = keyFile.getValue();
-        Place.Opener places =
-                new OldPlaces(
-                        address,
-                        keys == null ? BlockSeal.PLAIN : new BlockSeal(ArchiveKeyFile.read(keys)));
+        ArchiveSettings settings =
+                new ArchiveSettings(
+                                Optional.of(location),
+                                address,
+                                Optional.ofNullable(keyFile.getValue()),
+                                Optional.empty(),
+                                Optional.empty(),
+                                access.given())
+                        .checked();
+        Place.Opener places = new OldPlaces(settings, settings.readKeys());
         try {
             Place opened = places.open(name);
             OldEpoch old =

@@ -9,6 +9,8 @@ public final class Main {
     /** Ends the process with the exit code of the command. */
     @SuppressWarnings("SystemExitOutsideMain")
     public static void main(String[] arguments) {
+        // Java would not send the password of HTTPS_PROXY. It reads this at the first connection.
+        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
         StatorCommand command =
                 new StatorCommand(new ClusterLauncher(), new Console(System.out, System.err));
         System.exit(command.execute(arguments));

@@ -1,6 +1,7 @@
 package dev.stator.server.config;
 
 import dev.stator.storage.archive.objects.ArchiveKey;
+import dev.stator.storage.archive.objects.BlockSeal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -8,22 +9,24 @@ import java.util.List;
 
 /**
  * The file with the archive's keys: one on each line, as 64 hexadecimal digits. Empty lines and
- * lines that begin with {@code #} are skipped.
+ * lines that begin with {@code #} are skipped. A line {@code encrypted-only} refuses objects
+ * without encryption.
  */
 public final class ArchiveKeyFile {
     private static final int KEYS_MAX = 100;
+    private static final String ENCRYPTED_ONLY = "encrypted-only";
     private static final String ADVICE = "create one with 'openssl rand -hex 32'";
 
     private ArchiveKeyFile() {}
 
-    /** Returns the keys in their order, at least one. No error quotes the file. */
-    public static List<ArchiveKey> read(Path file) {
+    /** Returns a seal with the keys in their order, at least one. No error quotes the file. */
+    public static BlockSeal read(Path file) {
         List<String> lines =
                 ConfigFile.text(file).replace("\uFEFF", "").lines().map(String::strip).toList();
         List<ArchiveKey> keys = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            if (line.isEmpty() || line.startsWith("#")) {
+            if (line.isEmpty() || line.startsWith("#") || line.equals(ENCRYPTED_ONLY)) {
                 continue;
             }
             if (!line.matches("[0-9a-fA-F]{64}")) {
@@ -39,6 +42,7 @@ public final class ArchiveKeyFile {
         if (keys.isEmpty()) {
             throw new ConfigException(file + ": holds no key; " + ADVICE);
         }
-        return keys;
+        BlockSeal seal = new BlockSeal(keys);
+        return lines.contains(ENCRYPTED_ONLY) ? seal.encryptedOnly() : seal;
     }
 }

@@ -29,8 +29,8 @@ public sealed interface ArchiveLocation {
             Matcher form = FORM.matcher(text);
             if (!form.matches()) {
                 throw new ConfigException(
-                        "'%s' is neither a directory nor s3://BUCKET/PREFIX; a bucket's name has 3 to 63 of a-z, 0-9, . and -"
-                                .formatted(text));
+                        "%s is neither a directory nor s3://BUCKET/PREFIX; a bucket's name has 3 to 63 of a-z, 0-9, . and -"
+                                .formatted(ConfigException.quotedUrl(text)));
             }
             String prefix = form.group(2);
             if (prefix == null || prefix.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.stator.server.config;
 
+import dev.stator.storage.archive.objects.BlockSeal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -17,7 +18,8 @@ public record ArchiveSettings(
         Optional<URI> endpoint,
         Optional<Path> keyFile,
         Optional<Integer> spoolMib,
-        Optional<Integer> sizeMib) {
+        Optional<Integer> sizeMib,
+        S3Access access) {
     public static final ArchiveSettings NONE =
             new ArchiveSettings(
                     Optional.empty(),
@@ -29,6 +31,15 @@ public record ArchiveSettings(
     private static final int MIB_MIN = 16;
     private static final int MIB_MAX = 100_000_000;
 
+    public ArchiveSettings(
+            Optional<ArchiveLocation> location,
+            Optional<URI> endpoint,
+            Optional<Path> keyFile,
+            Optional<Integer> spoolMib,
+            Optional<Integer> sizeMib) {
+        this(location, endpoint, keyFile, spoolMib, sizeMib, S3Access.NONE);
+    }
+
     /** Returns these settings, completed by those of the file. */
     public ArchiveSettings over(ArchiveSettings ofFile) {
         return new ArchiveSettings(
@@ -36,7 +47,8 @@ public record ArchiveSettings(
                 endpoint.or(ofFile::endpoint),
                 keyFile.or(ofFile::keyFile),
                 spoolMib.or(ofFile::spoolMib),
-                sizeMib.or(ofFile::sizeMib));
+                sizeMib.or(ofFile::sizeMib),
+                access.over(ofFile.access));
     }
 
     /** Refuses settings that would have no effect in {@code stator start}. */
@@ -61,14 +73,19 @@ public record ArchiveSettings(
         return checked();
     }
 
+    public BlockSeal readKeys() {
+        return keyFile.map(ArchiveKeyFile::read).orElse(BlockSeal.PLAIN);
+    }
+
     public static URI endpoint(String text) {
+        if (text.contains("@")) {
+            throw new ConfigException(
+                    "the endpoint must hold no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+        }
         try {
             URI uri = new URI(text);
             boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-            if (uri.getUserInfo() != null) {
-                throw new ConfigException(
-                        "the endpoint must hold no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-            }
+
             if (isHttp
                     && uri.getHost() != null
                     && uri.getPort() <= Endpoint.PORT_MAX
@@ -78,7 +95,8 @@ public record ArchiveSettings(
         } catch (URISyntaxException _) {
             // The refusal below names the form.
         }
-        throw new ConfigException("'" + text + "' is not a URL such as http://10.0.0.9:9000");
+        throw new ConfigException(
+                ConfigException.quotedUrl(text) + " is not a URL such as http://10.0.0.9:9000");
     }
 
     public static int mib(String text) {

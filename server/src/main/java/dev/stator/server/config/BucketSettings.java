@@ -14,8 +14,10 @@ import java.util.regex.Pattern;
  * @param accounts who may use a bucket, by its name. If there are none, the default account may use
  *     every folder of a directory
  */
-public record BucketSettings(Optional<BucketStore> store, Map<String, List<String>> accounts) {
-    public static final BucketSettings NONE = new BucketSettings(Optional.empty(), Map.of());
+public record BucketSettings(
+        Optional<BucketStore> store, Map<String, List<String>> accounts, S3Access access) {
+    public static final BucketSettings NONE =
+            new BucketSettings(Optional.empty(), Map.of(), S3Access.NONE);
 
     private static final int BUCKETS_MAX = 1_000;
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
@@ -44,7 +46,7 @@ public record BucketSettings(Optional<BucketStore> store, Map<String, List<Strin
         if (accounts.isEmpty() && top.has("buckets")) {
             throw top.refuse("buckets", "names no bucket");
         }
-        return new BucketSettings(store, accounts);
+        return new BucketSettings(store, accounts, S3Access.read(top, "bucket"));
     }
 
     private static String name(String text) {
@@ -69,6 +71,6 @@ public record BucketSettings(Optional<BucketStore> store, Map<String, List<Strin
 
     /** Returns the settings with another store, if one is given. */
     public BucketSettings in(Optional<BucketStore> other) {
-        return new BucketSettings(other.or(() -> store), accounts);
+        return new BucketSettings(other.or(() -> store), accounts, access);
     }
 }

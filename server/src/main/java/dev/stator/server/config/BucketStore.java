@@ -28,9 +28,8 @@ public sealed interface BucketStore {
         }
         if (text.isBlank() || text.startsWith("s3:")) {
             throw new ConfigException(
-                    "'"
-                            + text
-                            + "' is not a directory, the URL of an S3 server, or s3:// alone for Amazon S3; the key buckets names the buckets");
+                    ConfigException.quotedUrl(text)
+                            + " is not a directory, the URL of an S3 server, or s3:// alone for Amazon S3; the key buckets names the buckets");
         }
         return text.contains("://")
                 ? new Server(Optional.of(ArchiveSettings.endpoint(text)))

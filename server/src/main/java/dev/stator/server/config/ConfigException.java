@@ -11,6 +11,14 @@ public final class ConfigException extends RuntimeException {
         super(message, null, false, false);
     }
 
+    /** Quotes a URL without the parts that may hold a secret, also if it is malformed. */
+    static String quotedUrl(String text) {
+        return "'"
+                + text.replaceFirst("(?s)^(\\w+://)?.*@", "$1...@")
+                        .replaceFirst("(?s)\\?.*", "?...")
+                + "'";
+    }
+
     /** The message; never absent here. */
     public String line() {
         return String.valueOf(getMessage());

@@ -286,7 +286,8 @@ public final class ConfigFile {
                 top.parsed("archiveEndpoint", ArchiveSettings::endpoint),
                 top.parsed("archiveKeyFile", this::path),
                 top.parsed("archiveSpool", ArchiveSettings::mib),
-                sizeMib);
+                sizeMib,
+                S3Access.read(top, "archive"));
     }
 
     /** A port alone is one that only this machine reaches. */

@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
  * Certificates in a PEM file (RFC 7468, section 5). What stands between them is passed over, as the
  * text that OpenSSL writes before each.
  */
-final class CertificateFile {
+public final class CertificateFile {
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----");
 
     private CertificateFile() {}
 
     /** One certificate at least. */
-    static List<X509Certificate> parse(String pem, Path file) {
+    public static List<X509Certificate> parse(String pem, Path file) {
         List<X509Certificate> found = new ArrayList<>();
         Matcher blocks = CERTIFICATE.matcher(pem);
         try {

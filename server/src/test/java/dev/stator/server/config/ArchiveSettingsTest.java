@@ -3,6 +3,7 @@ package dev.stator.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.storage.archive.objects.BlockSeal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,8 @@ class ArchiveSettingsTest {
                 "archiveEndpoint: localhost:9000|not a URL",
                 "archiveEndpoint: http://a:b@localhost|must hold no credentials",
                 "{archive: a, archiveEndpoint: http://localhost}|needs an archive of the form s3://",
+                "archiveAddressing: dns|neither path nor host",
+                "archiveRegion: a b|not a name",
                 "archiveSpool: 1|not a number of MiB from 16",
                 "archiveSize: 1g|not a number of MiB",
                 "{archive: a, archiveSize: 64}|default archive only",
@@ -63,7 +66,16 @@ class ArchiveSettingsTest {
     void aKeyFileHasAKeyOnEachLineAndIsNeverQuoted() throws IOException {
         Path file = directory.resolve("key");
         Files.writeString(file, "# new\n" + "aB".repeat(32) + "\r\n\n" + "01".repeat(32));
-        assertThat(ArchiveKeyFile.read(file)).hasSize(2);
+        BlockSeal both = ArchiveKeyFile.read(file);
+        Files.writeString(file, "01".repeat(32) + "\nencrypted-only");
+        BlockSeal strict = ArchiveKeyFile.read(file).quick();
+        byte[] encrypted = strict.seal("a", 0, new byte[1]);
+        byte[] plain = BlockSeal.PLAIN.seal("a", 0, new byte[1]);
+        assertThat(both.open("a", 0, encrypted, 1))
+                .isEqualTo(both.open("a", 0, plain, 1))
+                .isEqualTo(strict.open("a", 0, encrypted, 1));
+        assertThatThrownBy(() -> strict.open("a", 0, plain, 1))
+                .hasMessageContaining("is not encrypted");
 
         Files.writeString(file, "\nhunter2");
         assertThatThrownBy(() -> ArchiveKeyFile.read(file))
@@ -72,6 +84,23 @@ class ArchiveSettingsTest {
         Files.writeString(file, "# none");
         assertThatThrownBy(() -> ArchiveKeyFile.read(file)).hasMessageContaining("holds no key");
         Files.writeString(file, "\uFEFF" + "5a".repeat(32) + "\r\n");
-        assertThat(ArchiveKeyFile.read(file)).as("as Notepad saves it").hasSize(1);
+        assertThat(ArchiveKeyFile.read(file).seal("a", 0, new byte[1]))
+                .as("as Notepad saves it")
+                .hasSameSizeAs(encrypted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "archiveEndpoint: http://a:hunter2^@localhost",
+        "archiveEndpoint: http://a:hunter2/x@localhost",
+        "archiveEndpoint: http://localhost?key=hunter2",
+        "archive: s3://a:hunter2@bucket",
+        "bucketStore: s3://a:hunter2?@bucket",
+        "bucketStore: http://a:hunter2 @localhost"
+    })
+    void aRefusalQuotesNoPassword(String text) {
+        assertThatThrownBy(() -> read(text))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageNotContaining("hunter2");
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.tools.client;
 
+import dev.stator.interchange.Proxy;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;

@@ -1,5 +1,6 @@
 package dev.stator.tools.client;
 
+import dev.stator.interchange.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -42,7 +43,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
      * @throws IllegalArgumentException if that is no HTTP proxy
      */
     public Endpoint behindProxyOf(Map<String, String> environment) {
-        return new Endpoint(name, uri, Proxy.of(this, environment).orElse(null));
+        return new Endpoint(name, uri, Proxy.of(uri, environment).orElse(null));
     }
 
     /**

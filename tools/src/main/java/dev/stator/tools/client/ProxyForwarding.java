@@ -2,6 +2,7 @@ package dev.stator.tools.client;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.stator.interchange.Proxy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -45,15 +45,17 @@ public final class BlockSeal {
 
     private final List<ArchiveKey> keys;
     private final int zstdLevel;
+    private final boolean opensPlain;
 
     /** The first key seals. Blocks of every key open, and so do blocks without encryption. */
     public BlockSeal(List<ArchiveKey> keys) {
-        this(keys, ZSTD_LEVEL);
+        this(keys, ZSTD_LEVEL, true);
     }
 
-    private BlockSeal(List<ArchiveKey> keys, int zstdLevel) {
+    private BlockSeal(List<ArchiveKey> keys, int zstdLevel, boolean opensPlain) {
         this.keys = List.copyOf(keys);
         this.zstdLevel = zstdLevel;
+        this.opensPlain = opensPlain;
     }
 
     /**
@@ -61,7 +63,12 @@ public final class BlockSeal {
      * objects.
      */
     public BlockSeal quick() {
-        return new BlockSeal(keys, QUICK_ZSTD_LEVEL);
+        return new BlockSeal(keys, QUICK_ZSTD_LEVEL, opensPlain);
+    }
+
+    /** Returns a seal that refuses blocks without encryption, which need no key to be forged. */
+    public BlockSeal encryptedOnly() {
+        return new BlockSeal(keys, zstdLevel, false);
     }
 
     private boolean encrypts() {
@@ -129,6 +136,11 @@ public final class BlockSeal {
                 throw damaged(name, place, "is cut short");
             }
             block = key(name, block.getLong()).decrypt(name, context(place, flags, length), block);
+        } else if (!opensPlain) {
+            throw new WrongKeyException(
+                    "the object "
+                            + name
+                            + " is not encrypted, and the key file says encrypted-only");
         }
         byte[] plain = new byte[length];
         if ((flags & COMPRESSED) != 0 ? !decompress(block, plain) : block.remaining() != length) {

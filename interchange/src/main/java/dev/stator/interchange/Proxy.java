@@ -1,4 +1,4 @@
-package dev.stator.tools.client;
+package dev.stator.interchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -19,6 +19,7 @@ import java.util.Optional;
  */
 public record Proxy(String host, int port, String userInfo) {
     private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
 
     /**
      * Returns the proxy for an endpoint. There is none for this machine, whose loopback a proxy
@@ -26,16 +27,18 @@ public record Proxy(String host, int port, String userInfo) {
      *
      * @throws IllegalArgumentException if the variable that applies names no HTTP proxy
      */
-    static Optional<Proxy> of(Endpoint endpoint, Map<String, String> environment) {
-        String name = endpoint.isEncrypted() ? "https_proxy" : "http_proxy";
+    public static Optional<Proxy> of(URI endpoint, Map<String, String> environment) {
+        boolean isEncrypted = "https".equalsIgnoreCase(endpoint.getScheme());
+        int usualPort = isEncrypted ? HTTPS_PORT : HTTP_PORT;
+        String name = isEncrypted ? "https_proxy" : "http_proxy";
         String url = variable(name, environment);
-        String host = withoutBrackets(endpoint.uri().getHost().toLowerCase(Locale.ROOT));
+        String host = withoutBrackets(endpoint.getHost().toLowerCase(Locale.ROOT));
         if (url.isEmpty() || isLocal(host)) {
             return Optional.empty();
         }
         for (String entry :
                 variable("no_proxy", environment).toLowerCase(Locale.ROOT).split("[,\\s]+", -1)) {
-            if (covers(entry, host, endpoint.port())) {
+            if (covers(entry, host, endpoint.getPort() < 0 ? usualPort : endpoint.getPort())) {
                 return Optional.empty();
             }
         }
@@ -128,12 +131,12 @@ public record Proxy(String host, int port, String userInfo) {
     }
 
     /** Returns the header line that names the user to the proxy, or nothing. */
-    String authorization() {
-        return userInfo.isEmpty()
-                ? ""
-                : "Proxy-Authorization: Basic "
-                        + Base64.getEncoder().encodeToString(userInfo.getBytes(UTF_8))
-                        + "\r\n";
+    public String authorization() {
+        return userInfo.isEmpty() ? "" : "Proxy-Authorization: " + basicCredentials() + "\r\n";
+    }
+
+    public String basicCredentials() {
+        return "Basic " + Base64.getEncoder().encodeToString(userInfo.getBytes(UTF_8));
     }
 
     /** Leaves out what is secret. */
