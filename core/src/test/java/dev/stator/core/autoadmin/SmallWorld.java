@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.core.autoadmin.context.AdminHost;
 import dev.stator.core.autoadmin.context.AdminPeriods;
 import dev.stator.core.autoadmin.context.ArchivePort;
+import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.autoadmin.records.SystemStore;
 import dev.stator.core.jobs.JobWorker;
@@ -98,6 +99,7 @@ public final class SmallWorld {
         public NodeUsage usage = NodeUsage.NONE;
 
         public Optional<ArchivePort> archive = Optional.empty();
+        public Optional<OldArchivePort> oldArchives = Optional.empty();
         public ThrottlingSetting throttling = ThrottlingSetting.DEFAULT;
         public JobWorker worker = JobWorker.NONE;
         public boolean hasBuckets;
@@ -132,6 +134,11 @@ public final class SmallWorld {
                         @Override
                         public Optional<ArchivePort> archive() {
                             return archive;
+                        }
+
+                        @Override
+                        public Optional<OldArchivePort> oldArchives() {
+                            return oldArchives;
                         }
 
                         @Override

@@ -15,14 +15,21 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects auto-admin to the spool and the archivist of its node. */
 public final class NodeArchive implements ArchivePort, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeArchive.class);
+
     private final ArchiveAccess access;
     private final Consumer<ArchiveOrders> orders;
     private final Supplier<ArchiveReport> reports;
     private final ArchivistRunner archivist;
     private volatile List<ArchiveAssignment.Table> tables = List.of();
+
+    /** The epoch of the last assignment of this tenure, or zero. */
+    private long epoch;
 
     /**
      * @param orders passes orders to the node's spool
@@ -68,12 +75,19 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
 
     @Override
     public void assign(ArchiveAssignment assignment) {
+        if (epoch != 0 && epoch != assignment.claim().epoch()) {
+            LOG.warn(
+                    "the archive begins a new epoch in {}; 'stator admin archive' names the cause",
+                    access.location());
+        }
+        epoch = assignment.claim().epoch();
         tables = assignment.tables();
         archivist.assign(assignment);
     }
 
     @Override
     public void dismiss() {
+        epoch = 0;
         archivist.dismiss();
     }
 

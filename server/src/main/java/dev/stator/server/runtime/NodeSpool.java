@@ -6,6 +6,8 @@ import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.server.archive.ArchiveAccess;
 import dev.stator.server.archive.StepThread;
+import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.spool.PlaceCheck;
 import dev.stator.storage.archive.spool.Spool;
 import dev.stator.storage.archive.spool.SpoolHost;
 import dev.stator.storage.archive.spool.SpoolOptions;
@@ -38,6 +40,7 @@ public final class NodeSpool implements AutoCloseable {
     private final long settleLagMicros;
     private final Spool spool;
     private final Uploader uploader;
+    private final PlaceCheck place;
     private final StepThread uploads;
 
     /**
@@ -85,6 +88,10 @@ public final class NodeSpool implements AutoCloseable {
                         run,
                         TimeUnit.MILLISECONDS.toNanos(archive.uploadPeriodMillis()),
                         settleLagMicros);
+        this.place =
+                new PlaceCheck(
+                        epoch -> new Epoch(setup.store(), setup.seal(), setup.cluster(), epoch),
+                        archive.location());
         this.uploader = new Uploader(spool, host, setup, shards, System.nanoTime());
     }
 
@@ -106,7 +113,9 @@ public final class NodeSpool implements AutoCloseable {
 
     private long upload() throws IOException {
         try {
-            return Math.ceilDiv(uploader.step(System.nanoTime()), TimeUnit.MILLISECONDS.toNanos(1));
+            return Math.ceilDiv(
+                    Math.min(uploader.step(System.nanoTime()), place.step(System.nanoTime())),
+                    TimeUnit.MILLISECONDS.toNanos(1));
         } catch (RuntimeException | OutOfMemoryError e) {
             throw new IOException(e.toString(), e);
         }
@@ -115,11 +124,14 @@ public final class NodeSpool implements AutoCloseable {
     /** Takes the orders of auto-admin. It does not wait. */
     public void obey(ArchiveOrders orders) {
         uploader.obey(orders);
+        if (place.obey(orders)) {
+            uploads.wake();
+        }
     }
 
     /** Returns the present state, to any thread. It does not wait. */
     public ArchiveReport report() {
-        return uploader.report();
+        return place.added(uploader.report());
     }
 
     SpoolIntake intake() {

@@ -31,6 +31,8 @@ final class ScriptedArchive implements ArchivePort {
         List<ArchiveStatus.Finding> findings = List.of();
         String error = "";
         long manifest = 7;
+        long publishedMillis = 1;
+        String place = "scripted";
         long checkServed;
     }
 
@@ -54,7 +56,7 @@ final class ScriptedArchive implements ArchivePort {
 
     @Override
     public String location() {
-        return "scripted";
+        return store.place;
     }
 
     @Override
@@ -98,7 +100,8 @@ final class ScriptedArchive implements ArchivePort {
                 claim.token(),
                 store.state,
                 store.error,
-                new ArchiveStatus.Manifest(store.manifest, 1, 1, 1, store.folded),
+                new ArchiveStatus.Manifest(
+                        store.manifest, store.publishedMillis, 1, 1, store.folded),
                 store.windows,
                 store.findings,
                 store.wantedBases,

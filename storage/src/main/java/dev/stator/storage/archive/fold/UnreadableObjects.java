@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * may still list and create. A wrong key, a refused access and a timeout do not count, since the
  * object is sound once the operator has removed their cause.
  */
-final class UnreadableObjects implements ObjectStore {
+public final class UnreadableObjects implements ObjectStore {
     private static final long STRIKE_MICROS = TimeUnit.SECONDS.toMicros(30);
 
     /** Strikes are counted, so that a clock that jumps does not shorten the wait. */
@@ -44,7 +44,7 @@ final class UnreadableObjects implements ObjectStore {
         byte[] run() throws IOException;
     }
 
-    UnreadableObjects(Epoch epoch, LongSupplier clockMicros) {
+    public UnreadableObjects(Epoch epoch, LongSupplier clockMicros) {
         this.epoch = epoch;
         this.store = epoch.store();
         this.clockMicros = clockMicros;

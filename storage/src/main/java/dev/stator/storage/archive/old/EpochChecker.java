@@ -9,12 +9,15 @@ import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
+import dev.stator.storage.archive.fold.UnreadableObjects;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.objects.MissingPlaceException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,8 +62,7 @@ final class EpochChecker implements AutoCloseable {
      * @param clock the wall clock in microseconds
      */
     record Setup(Place.Opener places, String cluster, long memoryBytes, LongSupplier clock) {
-        OldArchive open(OldEpoch old) throws IOException {
-            Place place = places.open(old.place());
+        OldArchive open(Place place, OldEpoch old) {
             return new OldArchive(
                     old.cluster().equals(cluster) ? EpochFolder.of(place, old) : place,
                     old,
@@ -81,6 +83,11 @@ final class EpochChecker implements AutoCloseable {
     private Wanted begun;
     private Optional<Located> located = Optional.empty();
     private long demandRead;
+    private long manifestRead;
+
+    /** The place of the last rounds, which knows for how long a part has been unreadable. */
+    private @Nullable Place watched;
+
     private @Nullable OldArchive archive;
     private boolean readsParts;
     private boolean isSound;
@@ -233,10 +240,16 @@ final class EpochChecker implements AutoCloseable {
     }
 
     private void open(OldEpoch where) throws IOException {
-        Place.Latest latest =
-                EpochFolder.of(setup.places().open(where.place()), where)
-                        .epochsOf(where.cluster())
-                        .getFirst();
+        if (watched == null || !watched.name().equals(where.place())) {
+            Place plain = setup.places().open(where.place());
+            watched =
+                    new Place(
+                            where.place(),
+                            new UnreadableObjects(
+                                    plain.epoch(where.cluster(), where.epoch()), setup.clock()),
+                            plain.seal());
+        }
+        Place.Latest latest = EpochFolder.of(watched, where).epochsOf(where.cluster()).getFirst();
         if (latest.manifest().isEmpty()) {
             end(
                     new EpochCheck.Missing(
@@ -245,7 +258,8 @@ final class EpochChecker implements AutoCloseable {
             return;
         }
         readsParts = result.contents().isPresent();
-        archive = setup.open(where);
+        manifestRead = latest.manifest().get().head().number();
+        archive = setup.open(watched, where);
         archive.resumeCheck(wasSound, onSound);
         archive.readAgain(readsParts);
     }
@@ -253,34 +267,40 @@ final class EpochChecker implements AutoCloseable {
     private void finish(OldArchive.View view) throws IOException {
         Map<TableId, Window> windows = new TreeMap<>();
         List<Loss> losses = new ArrayList<>();
-        Set<Pin> whole = new HashSet<>();
+        Map<Pin, String> known = new HashMap<>();
+        String here = "the folder %s in %s".formatted(folder(), view.old().place());
         for (TableHistory table : view.manifest().tables()) {
-            table.window(0).ifPresent(window -> windows.put(table.id(), window));
-            table.wholePins().forEach(micros -> whole.add(new Pin(table.id(), micros)));
+            Optional<Window> window = table.window(0);
+            window.ifPresent(found -> windows.put(table.id(), found));
+            Losses lost = new Losses(view.manifest(), table);
+            losses.addAll(lost.ofWindow(0));
+            if (manifestRead < begun.order().manifest() && window.isPresent()) {
+                losses.add(
+                        new Loss(
+                                table.id(),
+                                window.get().latestMicros() + 1,
+                                Long.MAX_VALUE,
+                                here + " lacks its latest manifests"));
+            }
+            lost.ofPins().forEach((micros, cause) -> known.put(new Pin(table.id(), micros), cause));
+            table.wholePins().forEach(micros -> known.put(new Pin(table.id(), micros), ""));
         }
-        String cause =
-                view.damage().isEmpty()
-                        ? "the folder %s in %s no longer keeps its moment"
-                                .formatted(folder(), view.old().place())
-                        : view.damage().getFirst();
         Map<Pin, String> pins = new LinkedHashMap<>();
         for (Pin pin : begun.order().pins()) {
             Window window = windows.get(pin.table());
-            boolean isWhole =
-                    whole.contains(pin) || (window != null && window.contains(pin.micros()));
-            pins.put(pin, isWhole ? "" : cause);
+            pins.put(
+                    pin,
+                    window != null && window.contains(pin.micros())
+                            ? ""
+                            : known.getOrDefault(pin, here + " does not have its moment"));
         }
         var manifest =
                 new ArchiveStatus.Manifest(
-                        located.orElseThrow().manifest(),
-                        view.writtenMillis(),
-                        0,
-                        0,
-                        view.manifest().folded());
+                        manifestRead, view.writtenMillis(), 0, 0, view.manifest().folded());
         Contents found =
                 new EpochCheck.Found(view.old(), readsParts, manifest, windows, losses, pins);
         if (readsParts) {
-            end(found, losses.isEmpty() && !pins.containsValue(cause));
+            end(found, losses.isEmpty() && pins.values().stream().allMatch(String::isEmpty));
         } else {
             result = new EpochCheck(Optional.of(found), "", 0);
             pause(0);

@@ -33,6 +33,7 @@ import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Losses;
 import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
@@ -170,14 +171,39 @@ public final class Inventory {
         return view.damage().isEmpty() ? "" : ". " + String.join("; ", view.damage());
     }
 
+    private List<Loss> damageOf(TableId table) {
+        TableHistory kept = histories.get(table);
+        return kept == null ? List.of() : new Losses(view.manifest(), kept).ofWindow(0);
+    }
+
+    private boolean endsByDamage(TableRecord record) {
+        long nextMicros = Moments.microsOf(momentsOf(record.id()).latestMillis() + 1);
+        return damageOf(record.id()).stream().anyMatch(loss -> loss.toMicros() >= nextMicros);
+    }
+
+    /** Returns what damage takes from a moment, if any does. */
+    private Optional<String> damageAt(TableId table, long micros) {
+        return Optional.ofNullable(histories.get(table))
+                .map(kept -> new Losses(view.manifest(), kept))
+                .filter(lost -> !lost.keysAt(micros).isEmpty())
+                .map(lost ->
+                        lost.causeAt(micros)
+                                + "; 'stator recover --archive' gives the other items");
+    }
+
+    /** A damaged table does not take the sound ones back in time. */
     private long latestWhole(List<TableRecord> tables) {
+        List<TableRecord> open =
+                tables.stream().filter(record -> whyClosed(record).isEmpty()).toList();
+        List<TableRecord> sound = open.stream().filter(record -> !endsByDamage(record)).toList();
         return system.latestWhole(
-                tables.stream()
-                        .filter(record -> whyClosed(record).isEmpty())
-                        .map(record ->
-                                new Moments.Need(
-                                        sinceMillis(record.table()), momentsOf(record.id())))
-                        .toList());
+                (sound.isEmpty() ? open : sound)
+                        .stream()
+                                .map(record ->
+                                        new Moments.Need(
+                                                sinceMillis(record.table()),
+                                                momentsOf(record.id())))
+                                .toList());
     }
 
     private List<TableRecord> tablesAt(long millis) throws IOException {
@@ -345,7 +371,11 @@ public final class Inventory {
                         && (history == null || !history.pins().contains(moment.atMicros()));
         return isDeleted
                 ? planned(adopted, State.LEFT_OUT, "it was being deleted")
-                : planned(adopted, State.LOST, "the archive lacks some of its items");
+                : planned(
+                        adopted,
+                        State.LOST,
+                        damageAt(moment.table(), moment.atMicros())
+                                .orElse("the archive lacks some of its items"));
     }
 
     private static OldBackup planned(Backup backup, State state, String detail) {
@@ -442,7 +472,11 @@ public final class Inventory {
                 record,
                 State.LOST,
                 histories.containsKey(record.id())
-                        ? "the archive has of it: " + momentsOf(record)
+                        ? "the archive has of it: "
+                                + momentsOf(record)
+                                + damageAt(record.id(), Moments.microsOf(atMillis))
+                                        .map(cause -> "; " + cause)
+                                        .orElse("")
                         : "it was not archived");
     }
 

@@ -167,7 +167,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     private Open open(OldEpoch old) throws IOException {
         Open open = find(old);
         if (open == null) {
-            open = add(old, new Open(setup.open(old)));
+            open = add(old, new Open(setup.open(places.open(old.place()), old)));
             wake.run();
         }
         return open;

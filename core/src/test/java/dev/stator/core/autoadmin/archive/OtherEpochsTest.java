@@ -1,0 +1,225 @@
+package dev.stator.core.autoadmin.archive;
+
+import static dev.stator.core.metadata.SampleTables.ACCOUNT;
+import static dev.stator.core.metadata.SampleTables.NODE_A;
+import static dev.stator.core.metadata.SampleTables.NODE_B;
+import static dev.stator.core.metadata.SampleTables.wanted;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.context.OldArchivePort;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveReport.Uploaded;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ClusterRestore;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.LossListing;
+import dev.stator.model.table.OldEpoch;
+import dev.stator.model.table.TableId;
+import dev.stator.replication.NodeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** What auto-admin makes of the epochs that it has left. */
+class OtherEpochsTest implements OldArchivePort {
+    private static final long RUN = 77;
+
+    private final SmallWorld world = new SmallWorld(1);
+    private final ScriptedArchive.Store store = new ScriptedArchive.Store();
+    private final Map<EpochCheck.Id, EpochCheck> checks = new HashMap<>();
+    private List<EpochCheck.Order> ordered = List.of();
+    private TableId table = TableId.NONE;
+    private NodeId leader = NODE_A;
+    private long recordedMillis;
+    private long endMillis;
+
+    @Override
+    public Survey survey(ClusterRestore.Query query) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand) {
+        ordered = orders;
+        return orders.stream()
+                .map(EpochCheck.Order::id)
+                .collect(
+                        Collectors.toMap(id -> id, id -> checks.getOrDefault(id, EpochCheck.NONE)));
+    }
+
+    /** Archives a table for some seconds beyond the recorded progress, and returns the epoch. */
+    private long begin() {
+        for (NodeId node : world.up()) {
+            ScriptedArchive port = new ScriptedArchive(store);
+            port.uploads = List.of(new Uploaded(RUN, 5));
+
+            world.host(node).archive = Optional.of(port);
+            world.host(node).oldArchives = Optional.of(this);
+        }
+        world.lead(leader);
+        world.run(1_500);
+        world.ask(new AdminRequest.CreateTable(wanted("music")));
+        world.run(5_000);
+        table = world.store.table(ACCOUNT, "music").orElseThrow().id();
+        recordedMillis = publish();
+        endMillis = listing().nowMillis();
+        return store.epoch;
+    }
+
+    private ArchiveListing listing() {
+        return ((AdminResponse.Archive) world.ask(new AdminRequest.DescribeArchive(false)))
+                .archive();
+    }
+
+    /** Gives the present epoch a manifest whose window begins now. */
+    private long publish() {
+        store.epoch = listing().epoch().orElseThrow().id();
+        store.manifest = 7;
+        store.publishedMillis = listing().nowMillis();
+        store.windows =
+                List.of(
+                        new Window(
+                                table,
+                                store.publishedMillis * 1000,
+                                store.publishedMillis * 1000 + 999,
+                                List.of()));
+        world.run(3_000);
+        return store.publishedMillis;
+    }
+
+    private void succeed() {
+        leader = leader.equals(NODE_A) ? NODE_B : NODE_A;
+        world.lead(leader);
+        world.run(2_000);
+    }
+
+    private long moveTo(String place, long manifest) {
+        store.place = place;
+        store.manifest = manifest;
+        succeed();
+        publish();
+        return store.epoch;
+    }
+
+    private void tell(long epoch, EpochCheck.Contents contents) {
+        checks.put(new EpochCheck.Id("", epoch), new EpochCheck(Optional.of(contents), "", 0));
+        world.run(2_000);
+    }
+
+    private void find(long epoch, boolean isChecked, Uploaded... folded) {
+        tell(
+                epoch,
+                new EpochCheck.Found(
+                        new OldEpoch("scripted", "cluster", epoch),
+                        isChecked,
+                        new ArchiveStatus.Manifest(
+                                9, endMillis, 0, 0, List.of(new Folded(NODE_A, List.of(folded)))),
+                        Map.of(table, new Window(table, 0, endMillis * 1000, List.of())),
+                        List.of(),
+                        Map.of()));
+    }
+
+    private boolean has(long millis) {
+        return listing().tables().getLast().window().orElseThrow().contains(millis * 1000);
+    }
+
+    private LossListing losses() {
+        world.run(2_500);
+        return ((AdminResponse.Losses) world.ask(new AdminRequest.ListLosses(10))).listing();
+    }
+
+    @Test
+    void anEpochOfOwnUploadsIsRestorableToItsEnd() {
+        long first = begin();
+        moveTo("other", 0);
+        assertThat(ordered.getFirst().places()).containsExactly("other", "scripted");
+        assertThat(has(recordedMillis)).as("not read yet").isFalse();
+        find(first, true, new Uploaded(RUN, 5));
+        assertThat(has(endMillis)).isTrue();
+        assertThat(has(endMillis + 1)).isFalse();
+    }
+
+    @Test
+    void anEpochThatAnotherHistoryHasContinuedEndsAtTheRecordedProgress() {
+        long first = begin();
+        moveTo("other", 0);
+        find(first, true, new Uploaded(RUN, 6));
+        find(first, true, new Uploaded(RUN, 5), new Uploaded(RUN + 1, 1));
+        find(first, true, new Uploaded(RUN + 99, 1));
+        assertThat(has(recordedMillis)).isTrue();
+        assertThat(has(recordedMillis + 1)).isFalse();
+        assertThat(
+                        world.ask(
+                                        new AdminRequest.RestoreArchivedTable(
+                                                ACCOUNT, "music", "target", recordedMillis + 1))
+                                .toString())
+                .contains("lies in a gap");
+    }
+
+    @Test
+    void aLossAndItsAcceptanceOutlastTheTenure() {
+        long first = begin();
+        moveTo("other", 0);
+        tell(first, new EpochCheck.Missing("the folder is gone"));
+        checks.clear();
+        succeed();
+        find(first, false, new Uploaded(RUN, 5));
+        assertThat(has(recordedMillis)).as("only the manifest is read").isFalse();
+        assertThat(losses().toString()).contains("the folder is gone");
+        tell(first, new EpochCheck.Missing("the folder is gone"));
+        world.ask(new AdminRequest.AcceptLoss(losses().losses().getFirst().id()));
+        succeed();
+        assertThat(losses().losses()).isEmpty();
+    }
+
+    @Test
+    void aWrongPlaceThatIsGoneIsNoLossOnceTheRightOneIsBack() {
+        long first = begin();
+        long wrong = moveTo("wrong", 0);
+        moveTo("scripted", 0);
+        tell(wrong, new EpochCheck.Missing("the folder is gone"));
+        assertThat(losses().losses()).isNotEmpty();
+        find(first, true, new Uploaded(RUN, 5));
+        assertThat(losses().losses()).isEmpty();
+        assertThat(world.ask(new AdminRequest.ListEvents()).toString())
+                .containsOnlyOnce("the archive is back in its place");
+    }
+
+    @Test
+    void aFolderInAnotherPlaceIsContinuedUnlessItIsAnOldCopy() {
+        long first = begin();
+        assertThat(moveTo("copied", 7)).isEqualTo(first);
+        assertThat(moveTo("scripted", 6)).isNotEqualTo(first);
+    }
+
+    @Test
+    void anEpochThatWasLeftBeforeTheFeatureLevelIsRecordedWithIt() {
+        world.offeredLevel = FeatureLevel.EARLIER_EPOCHS - 1;
+        long first = begin();
+        moveTo("other", 0);
+        assertThat(ordered).isEmpty();
+        world.offeredLevel = FeatureLevel.EARLIER_EPOCHS;
+        world.run(5_000);
+        find(first, true, new Uploaded(RUN, 5));
+        assertThat(has(endMillis)).isTrue();
+    }
+
+    @Test
+    void theShortestEpochGivesWayToTheBound() {
+        long first = begin();
+        for (int i = 0; i <= EpochClaim.EARLIER_MAX; i++) {
+            moveTo("other", 0);
+        }
+        assertThat(ordered).hasSize(EpochClaim.EARLIER_MAX);
+        assertThat(ordered.getFirst().id().epoch()).isEqualTo(first);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.stator.storage.archive.fold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.jobs.TableMoment;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.model.key.KeyRange;
+import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.storage.archive.objects.BlockSeal;
+import dev.stator.storage.archive.objects.MemoryObjectStore;
+import dev.stator.storage.archive.old.OldArchives;
+import dev.stator.storage.archive.old.OldSource;
+import dev.stator.storage.archive.old.Place;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** An epoch that the cluster has left is checked where it lies. */
+class EpochChecksTest {
+    private static final long MINUTE = 60 * TestArchive.SECOND;
+
+    private final TestArchive archive =
+            new TestArchive(
+                    new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+    private final FaultyStore store = archive.store;
+    private final OneGroup songs = new OneGroup(archive, 1);
+    private final MemoryObjectStore present = new MemoryObjectStore();
+    private final OldArchives archives =
+            new OldArchives(
+                    this::open, TestArchive.CLUSTER, 1 << 20, () -> archive.nowMicros, () -> {});
+    private final Pin pin = backUp("one");
+    private boolean isMounted = true;
+    private long demand;
+
+    private Place open(String name) throws IOException {
+        if (name.equals("former") && !isMounted) {
+            throw new IOException("no such directory");
+        }
+        return new Place(name, name.equals("former") ? store : present, BlockSeal.PLAIN);
+    }
+
+    private Pin backUp(String text) {
+        archive.upload(0, songs.put(1, text), songs.mark());
+        archive.pins.add(new Pin(songs.table, archive.nowMicros));
+        archive.drain();
+        return archive.pins.getLast();
+    }
+
+    private EpochCheck checkAfter(long micros) throws IOException {
+        archive.nowMicros += micros;
+        EpochCheck.Id id = new EpochCheck.Id("", archive.epochNumber);
+        var orders =
+                List.of(
+                        new EpochCheck.Order(
+                                id,
+                                List.of("present", "former"),
+                                archive.archivist.status().manifest().number(),
+                                List.of(pin)));
+        var _ = archives.check(orders, demand);
+        for (int steps = 0; Math.min(archives.checks().step(), archives.step()) == 0; steps++) {
+            assertThat(steps).isLessThan(10_000);
+        }
+        return Objects.requireNonNull(archives.check(orders, demand).get(id));
+    }
+
+    private EpochCheck.Found foundAfter(long micros) throws IOException {
+        return checkAfter(micros).found().filter(EpochCheck.Found::isChecked).orElseThrow();
+    }
+
+    private String part() {
+        return store.names(archive.epoch().layersPrefix()).getFirst();
+    }
+
+    private void copyFolder() throws IOException {
+        for (String name : store.names(archive.epoch().prefix())) {
+            present.create(name, store.read(name));
+        }
+    }
+
+    @Test
+    void aMissingPlaceIsALossUntilItIsBack() throws IOException {
+        assertThat(foundAfter(0).pins()).containsEntry(pin, "");
+        isMounted = false;
+        assertThat(checkAfter(MINUTE).contents()).containsInstanceOf(EpochCheck.Missing.class);
+        isMounted = true;
+        assertThat(foundAfter(5 * TestArchive.SECOND).pins()).containsEntry(pin, "");
+    }
+
+    @Test
+    void aStoreThatDoesNotAnswerChangesNothing() throws IOException {
+        EpochCheck before = checkAfter(0);
+        store.failureRate = 1;
+        assertThat(checkAfter(TestArchive.DAY).contents()).isEqualTo(before.contents());
+        assertThat(checkAfter(TestArchive.DAY).contents()).isEqualTo(before.contents());
+        assertThat(checkAfter(0).error()).contains("the store is away");
+        store.failureRate = 0;
+        assertThat(checkAfter(MINUTE)).isEqualTo(before);
+    }
+
+    @Test
+    void theDailyCheckFindsAnAlteredPart() throws IOException {
+        assertThat(foundAfter(0).losses()).isEmpty();
+        store.replace(part(), new byte[100]);
+        assertThat(foundAfter(MINUTE).losses()).as("parts are not read each minute").isEmpty();
+        assertThat(foundAfter(TestArchive.DAY).pins().get(pin)).contains(part());
+        assertThat(foundAfter(0).losses()).singleElement().asString().contains(part());
+    }
+
+    @Test
+    void aPartThatAloneCannotBeReadIsALoss() throws IOException {
+        store.isUnreadable = part()::equals;
+        for (int minute = 0; minute < 30; minute++) {
+            checkAfter(MINUTE);
+        }
+        assertThat(foundAfter(0).pins().get(pin)).contains(part());
+    }
+
+    @Test
+    void aPartThatIsPutBackCountsAgainAlsoForAJobThatHasMissedIt() throws IOException {
+        TableMoment moment = TableMoment.of(foundAfter(0).where(), pin.table(), pin.micros());
+        ItemSource source = new OldSource((_, _) -> () -> null, archives, 1 << 20);
+        KeyRange above = new KeyRange(OneGroup.key(1).next(), null);
+        String part = part();
+        byte[] bytes = store.read(part);
+        store.delete(part);
+        demand++;
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThat(foundAfter(0).pins().get(pin)).contains(part);
+            assertThatThrownBy(() -> source.open(moment, KeyRange.ALL).next())
+                    .isInstanceOf(IOException.class);
+        }
+        store.replace(part, bytes);
+        assertThat(foundAfter(MINUTE).pins()).containsEntry(pin, "");
+        assertThatThrownBy(() -> source.open(moment, KeyRange.ALL))
+                .isNotInstanceOf(ItemSource.ItemsLostException.class);
+        checkAfter(0);
+        assertThat(source.open(moment, above).next()).isNull();
+    }
+
+    @Test
+    void aFolderInThePresentPlaceCountsUnlessItIsAnOldCopy() throws IOException {
+        copyFolder();
+        backUp("two");
+        assertThat(foundAfter(0).where().place()).isEqualTo("former");
+        copyFolder();
+        assertThat(foundAfter(MINUTE).where().place()).isEqualTo("present");
+    }
+
+    @Test
+    void logObjectsThatALaterEpochWillDeleteAddNoMoment() throws IOException {
+        archive.upload(0, songs.put(2, "unfolded"), songs.mark());
+        assertThat(foundAfter(0).windows().values())
+                .extracting(Window::latestMicros)
+                .containsExactly(pin.micros());
+    }
+}
