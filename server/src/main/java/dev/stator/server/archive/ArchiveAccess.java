@@ -3,6 +3,7 @@ package dev.stator.server.archive;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.old.Place;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -15,7 +16,8 @@ import java.util.UUID;
  * @param settleLagMillis how far a leader's settled time stays behind its clock
  * @param spoolBytesMax of each node; empty to follow the free disk
  * @param sizeBytesMax beyond which the archivist shortens windows; {@link Long#MAX_VALUE} for none
- * @param oldPlaces opens the archives of other clusters
+ * @param oldPlaces opens the archives of other clusters, and earlier places
+ * @param places see {@link dev.stator.core.autoadmin.context.ArchivePort#places}
  */
 public record ArchiveAccess(
         UUID cluster,
@@ -28,4 +30,5 @@ public record ArchiveAccess(
         OptionalLong spoolBytesMax,
         long sizeBytesMax,
         Place.Opener oldPlaces,
+        List<String> places,
         StoreProbe probe) {}

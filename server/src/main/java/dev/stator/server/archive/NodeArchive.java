@@ -59,6 +59,11 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     }
 
     @Override
+    public List<String> places() {
+        return access.places();
+    }
+
+    @Override
     public void obey(ArchiveOrders given) {
         orders.accept(given);
     }

@@ -1,5 +1,6 @@
 package dev.stator.server.archive;
 
+import dev.stator.model.table.OldEpoch;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
@@ -8,15 +9,17 @@ import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.old.Place;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Opens the places of old archives for reading. A bucket is reached at the endpoint and with the
- * credentials of the process's own archive, so no request can name a host.
+ * Opens the places of old archives for reading. A bucket is reached with the credentials of the
+ * process's own archive, and at its endpoint unless the cluster has recorded another.
  */
 public final class OldPlaces implements Place.Opener {
     /** Each bucket's store has a client with connections of its own. */
@@ -24,25 +27,49 @@ public final class OldPlaces implements Place.Opener {
 
     private final ArchiveSettings settings;
     private final BlockSeal seal;
-    private final SequencedMap<ArchiveLocation.Bucket, ObjectStore> buckets = new LinkedHashMap<>();
+    private final SequencedMap<String, ObjectStore> buckets = new LinkedHashMap<>();
 
     public OldPlaces(ArchiveSettings settings, BlockSeal seal) {
         this.settings = settings;
         this.seal = seal;
     }
 
+    /** Returns the name by which a later start finds a place, with whatever settings. */
+    String nameOf(ArchiveLocation location) {
+        if (location instanceof ArchiveLocation.Directory(Path path)) {
+            return path.toAbsolutePath().normalize().toString();
+        }
+        try {
+            return location
+                    + new S3Server(settings.endpoint(), settings.access())
+                            .endpoint()
+                            .map(uri -> OldEpoch.AT + uri)
+                            .orElse("");
+        } catch (ConfigException _) {
+            // The store's first request reports a malformed variable.
+            return location.toString();
+        }
+    }
+
     @Override
     public Place open(String name) throws IOException {
+        String[] parts = name.split(OldEpoch.AT, name.startsWith("s3:") ? 2 : 1);
         ArchiveLocation location;
+        Optional<URI> endpoint;
         try {
+            endpoint =
+                    parts.length > 1
+                            ? Optional.of(ArchiveSettings.endpoint(parts[1]))
+                            : Optional.empty();
             location =
-                    ArchiveLocation.parse(name, text -> Path.of(text).toAbsolutePath().normalize());
+                    ArchiveLocation.parse(
+                            parts[0], text -> Path.of(text).toAbsolutePath().normalize());
         } catch (ConfigException | InvalidPathException e) {
             throw new IOException(e.getMessage(), e);
         }
         ObjectStore store =
                 switch (location) {
-                    case ArchiveLocation.Bucket bucket -> storeOf(bucket);
+                    case ArchiveLocation.Bucket bucket -> storeOf(bucket, endpoint);
                     case ArchiveLocation.Directory(Path path) -> {
                         if (!Files.isDirectory(path) || !Files.isReadable(path)) {
                             throw new IOException(
@@ -51,12 +78,22 @@ public final class OldPlaces implements Place.Opener {
                         yield new DirectoryObjectStore(path);
                     }
                 };
-        return new Place(location.toString(), store, seal);
+        return new Place(endpoint.isPresent() ? name : location.toString(), store, seal);
     }
 
-    private synchronized ObjectStore storeOf(ArchiveLocation.Bucket bucket) {
+    private synchronized ObjectStore storeOf(
+            ArchiveLocation.Bucket bucket, Optional<URI> endpoint) {
+        ArchiveSettings there =
+                new ArchiveSettings(
+                                Optional.empty(),
+                                endpoint,
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty())
+                        .over(settings);
         ObjectStore store =
-                buckets.computeIfAbsent(bucket, _ -> S3ObjectStore.of(bucket, settings));
+                buckets.computeIfAbsent(
+                        bucket + OldEpoch.AT + endpoint, _ -> S3ObjectStore.of(bucket, there));
         if (buckets.size() > BUCKETS_MAX) {
             buckets.pollFirstEntry();
         }

@@ -12,8 +12,10 @@ import dev.stator.storage.archive.objects.CountingObjectStore;
 import dev.stator.storage.archive.objects.DirectoryObjectStore;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore;
+import dev.stator.storage.archive.old.Place;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,21 +42,24 @@ public final class ProcessArchive {
     private final BlockSeal seal;
     private final CountingObjectStore store;
     private final StoreProbe probe;
-    private final boolean isEmbedded;
+
+    /** Where {@code stator start} keeps its data; empty in {@code stator node}. */
+    private final Optional<DataLocation> embedded;
+
     private final long sizeBytesMax;
 
     private ProcessArchive(
             ArchiveSettings settings,
             String location,
             ObjectStore store,
-            boolean isEmbedded,
+            Optional<DataLocation> embedded,
             long sizeBytesMax) {
         this.settings = settings;
         this.location = location;
         this.seal = settings.readKeys();
         this.probe = store instanceof StoreProbe own ? own : _ -> List.of();
         this.store = new CountingObjectStore(store);
-        this.isEmbedded = isEmbedded;
+        this.embedded = embedded;
         this.sizeBytesMax = sizeBytesMax;
     }
 
@@ -62,7 +67,7 @@ public final class ProcessArchive {
     public static Optional<ProcessArchive> ofNode(ArchiveSettings settings) throws StartException {
         return settings.location().isEmpty()
                 ? Optional.empty()
-                : Optional.of(configured(settings, false));
+                : Optional.of(configured(settings, Optional.empty()));
     }
 
     /**
@@ -72,7 +77,7 @@ public final class ProcessArchive {
             ArchiveSettings settings, DataLocation data, MemoryBudget memory)
             throws StartException {
         if (settings.location().isPresent()) {
-            return configured(settings, true);
+            return configured(settings, Optional.of(data));
         }
         OptionalLong given = bytes(settings.sizeMib());
         if (data instanceof DataLocation.Directory(Path path)) {
@@ -82,7 +87,7 @@ public final class ProcessArchive {
                     settings,
                     path.resolve(DEFAULT_DIRECTORY).toString(),
                     BoundedObjectStore.onDisk(files, bytes, path),
-                    true,
+                    Optional.of(data),
                     bytes);
         }
         long bytes = given.orElse(memory.archiveBytes());
@@ -90,14 +95,14 @@ public final class ProcessArchive {
                 settings,
                 "in memory",
                 BoundedObjectStore.inMemory(new MemoryObjectStore(), bytes),
-                true,
+                Optional.of(data),
                 bytes);
     }
 
-    private static ProcessArchive configured(ArchiveSettings settings, boolean isEmbedded)
-            throws StartException {
+    private static ProcessArchive configured(
+            ArchiveSettings settings, Optional<DataLocation> embedded) throws StartException {
         String location = settings.location().orElseThrow().toString();
-        return new ProcessArchive(settings, location, open(settings), isEmbedded, Long.MAX_VALUE);
+        return new ProcessArchive(settings, location, open(settings), embedded, Long.MAX_VALUE);
     }
 
     private static ObjectStore open(ArchiveSettings settings) throws StartException {
@@ -122,7 +127,20 @@ public final class ProcessArchive {
         return mib.stream().mapToLong(given -> (long) given << MIB_SHIFT).findAny();
     }
 
+    /** The default archive moves with its data directory, so it is always among them. */
+    private List<String> places(OldPlaces old) {
+        List<String> places =
+                new ArrayList<>(settings.location().map(old::nameOf).stream().toList());
+        if (embedded.orElse(null) instanceof DataLocation.Directory(Path path)) {
+            places.add(old.nameOf(new ArchiveLocation.Directory(path.resolve(DEFAULT_DIRECTORY))));
+        }
+        return places.isEmpty() ? List.of(location) : List.copyOf(places);
+    }
+
     public ArchiveAccess accessOf(UUID cluster) {
+        boolean isEmbedded = embedded.isPresent();
+        OldPlaces old = new OldPlaces(settings, seal);
+        List<String> places = places(old);
         return new ArchiveAccess(
                 cluster,
                 location,
@@ -134,7 +152,11 @@ public final class ProcessArchive {
                 Long.getLong(SETTLE_PROPERTY, isEmbedded ? 0 : NODE_SETTLE_MILLIS),
                 bytes(settings.spoolMib()),
                 sizeBytesMax,
-                new OldPlaces(settings, seal),
+                name ->
+                        name.equals(places.getFirst())
+                                ? new Place(name, store, seal)
+                                : old.open(name),
+                places,
                 probe);
     }
 

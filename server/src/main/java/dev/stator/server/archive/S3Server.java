@@ -65,11 +65,15 @@ public final class S3Server {
         return client;
     }
 
+    /** Returns the server's address; empty for Amazon S3. */
+    Optional<URI> endpoint() {
+        return configured
+                .or(() -> variable("AWS_ENDPOINT_URL_S3").map(ArchiveSettings::endpoint))
+                .or(() -> variable("AWS_ENDPOINT_URL").map(ArchiveSettings::endpoint));
+    }
+
     private S3Client connect() {
-        Optional<URI> endpoint =
-                configured
-                        .or(() -> variable("AWS_ENDPOINT_URL_S3").map(ArchiveSettings::endpoint))
-                        .or(() -> variable("AWS_ENDPOINT_URL").map(ArchiveSettings::endpoint));
+        Optional<URI> endpoint = endpoint();
         SdkHttpClient http = UrlConnectionHttpClient.create(new S3Connections(environment));
         S3ClientBuilder builder = builder().httpClient(http);
         endpoint.ifPresent(

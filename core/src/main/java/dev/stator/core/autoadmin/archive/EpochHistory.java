@@ -61,6 +61,12 @@ public record EpochHistory(
                         .findFirst()
                         .orElse(EarlierEpoch.Seen.NEVER);
         Set<String> candidates = new LinkedHashSet<>(places);
+        int ownAt = places.getFirst().indexOf(OldEpoch.AT);
+        if (ownAt > 0 && places.getFirst().startsWith("s3:") && seen.place().startsWith("s3:")) {
+            // The same store may have another address now.
+            candidates.add(
+                    seen.place().split(OldEpoch.AT, 2)[0] + places.getFirst().substring(ownAt));
+        }
         if (id.cluster().isEmpty()) {
             candidates.addAll(seen.place().isEmpty() ? formerPlaces() : List.of(seen.place()));
         }
