@@ -139,6 +139,11 @@ final class Acceptor {
         if (lsn <= log.lastLsn() && lsn >= log.baseLsn() && log.ballotAt(lsn).equals(ballot)) {
             log.trimTo(lsn);
         } else {
+            Invariants.check(
+                    logLost || lsn >= committedLsn,
+                    "a log begins anew only above its committed entries",
+                    lsn,
+                    committedLsn);
             log.restartAt(lsn, ballot);
         }
         log.beginWith(configuration);

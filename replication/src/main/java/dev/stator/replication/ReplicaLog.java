@@ -98,6 +98,7 @@ final class ReplicaLog {
 
     /** Removes the entries from {@code lsn} on. */
     void truncateFrom(long lsn) {
+        Invariants.check(lsn > baseLsn, "a log is truncated only above its base", lsn, baseLsn);
         while (lastLsn() >= lsn) {
             sizeBytes -= entries.removeLast().sizeBytes();
         }

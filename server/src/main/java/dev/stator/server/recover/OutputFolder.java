@@ -1,5 +1,6 @@
 package dev.stator.server.recover;
 
+import dev.stator.replication.Invariants;
 import dev.stator.server.config.ConfigException;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DurableFile;
@@ -82,6 +83,17 @@ final class OutputFolder implements AutoCloseable {
                 disk.subdirectory(plain(table.account(), table))
                         .subdirectory(plain(table.name(), table));
         return new TableFolder(pathOf(table), own, table, fileBytes);
+    }
+
+    /** Deletes the files of one table. */
+    void delete(FoundTable table) throws IOException {
+        Path own = pathOf(table);
+        Invariants.check(
+                own.resolve("../..").normalize().equals(path.normalize()),
+                "only the folder of one table is deleted",
+                own,
+                path);
+        delete(own);
     }
 
     /** Deletes a file or a folder with all that is in it. */

@@ -1,6 +1,7 @@
 package dev.stator.server.recover;
 
 import dev.stator.interchange.Shown;
+import dev.stator.replication.Invariants;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.recover.Finding.Kind;
@@ -83,6 +84,13 @@ public final class Recovery {
                 return false;
             }
             if (plan.output().isEmpty() && !keepsFiles) {
+                List<FoundTable> left =
+                        chosen.stream().filter(table -> !isImported(table, path)).toList();
+                Invariants.check(
+                        left.isEmpty(),
+                        "the files are deleted only once all tables are imported",
+                        path,
+                        left);
                 OutputFolder.delete(path);
             }
             report.finish("recovered");
@@ -130,10 +138,8 @@ public final class Recovery {
                                             + folder.pathOf(table)));
         }
         TargetCluster target = plan.target().get();
-        Path notes =
-                Files.createDirectories(folder.path().resolve(".imports-" + target.fingerprint()));
-        Path done = notes.resolve(table.id().value() + ".done");
-        if (Files.exists(done)) {
+        Path notes = Files.createDirectories(notesOf(target, folder.path()));
+        if (isImported(table, folder.path())) {
             return found.read(table, (_, _) -> {}, progress)
                     .with(new Finding(Kind.NOTE, "an earlier run has imported it"));
         }
@@ -148,11 +154,25 @@ public final class Recovery {
             return section.with(new Finding(Kind.MISSING, text));
         }
         if (plan.output().isEmpty()) {
-            Files.write(done, new byte[0]);
+            Files.write(doneOf(table, notes), new byte[0]);
             FileDisk.syncDirectory(notes);
-            OutputFolder.delete(folder.pathOf(table));
+            folder.delete(table);
         }
         return section;
+    }
+
+    private static Path notesOf(TargetCluster target, Path folder) {
+        return folder.resolve(".imports-" + target.fingerprint());
+    }
+
+    private static Path doneOf(FoundTable table, Path notes) {
+        return notes.resolve(table.id().value() + ".done");
+    }
+
+    private boolean isImported(FoundTable table, Path folder) {
+        return plan.target()
+                .filter(target -> Files.exists(doneOf(table, notesOf(target, folder))))
+                .isPresent();
     }
 
     private Report.Section write(FoundTable table, FoundTables found, OutputFolder folder)

@@ -527,6 +527,11 @@ public final class ChangeLog implements AutoCloseable {
                 "no file is deleted that alone has the last LSN of a hosted group",
                 file.name(),
                 gone);
+        Invariants.check(
+                newest == null || !newest.name().equals(file.name()),
+                "no file is deleted that is still written to",
+                file.name().number(),
+                lastNumber);
         files.delete(file);
         gone.forEach(given::forget);
     }

@@ -4,6 +4,7 @@ import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
 import dev.stator.core.store.StoreRanges;
+import dev.stator.replication.Invariants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -235,6 +236,11 @@ public final class ReplaceableStore implements PartitionStore {
                 return;
             }
             aside = directories.aside();
+            Invariants.check(
+                    directories.present().equals(directories.store()),
+                    "damaged stores are deleted only once their copy is in place",
+                    directories.present(),
+                    aside);
             replaced = false;
         }
         try {

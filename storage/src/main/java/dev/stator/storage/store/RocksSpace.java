@@ -2,6 +2,8 @@ package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
+import dev.stator.replication.Invariants;
 import dev.stator.storage.store.RemovedRanges.Removed;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -245,6 +247,13 @@ final class RocksSpace {
                     ranges.stream().flatMap(range -> Stream.of(range.from(), range.to())).toList();
             // A range may have had rows again in between, which an older view would see.
             if (!bounds.isEmpty() && oldestView() >= emptyFrom) {
+                StoreRanges found = StoreRanges.of(empty.stream().map(Removed::range).toList());
+                StoreRanges deleted = StoreRanges.of(ranges);
+                Invariants.check(
+                        deleted.equals(found),
+                        "files are deleted only in ranges that were found empty",
+                        deleted,
+                        found);
                 db.deleteFilesInRanges(items, bounds, false);
             }
             return ranges;

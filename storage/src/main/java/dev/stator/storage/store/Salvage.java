@@ -2,6 +2,7 @@ package dev.stator.storage.store;
 
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
+import dev.stator.replication.Invariants;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,6 +81,14 @@ final class Salvage implements AutoCloseable {
 
     /** Makes the new store durable, and closes it. */
     void finish() throws IOException {
+        Invariants.check(
+                Arrays.compareUnsigned(cursor, DamageSearch.END) >= 0,
+                "a copy replaces a store only after its last key");
+        Invariants.check(
+                sound.appliedPositions().equals(damaged.appliedPositions()),
+                "a copy replaces a store only with the same positions",
+                sound.appliedPositions(),
+                damaged.appliedPositions());
         sound.close();
     }
 

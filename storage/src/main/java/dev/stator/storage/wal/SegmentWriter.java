@@ -2,6 +2,7 @@ package dev.stator.storage.wal;
 
 import static dev.stator.storage.disk.DiskFile.PAGE_BYTES;
 
+import dev.stator.replication.Invariants;
 import dev.stator.storage.disk.Disk;
 import dev.stator.storage.disk.DiskFile;
 import java.io.IOException;
@@ -144,6 +145,8 @@ final class SegmentWriter {
     void seal() throws IOException {
         append(FrameKind.SEAL, number + 1);
         write();
+        Invariants.check(
+                written == end(), "a segment is cut behind its last frame", written, end());
         file.truncate(written);
         file.sync();
         file.close();

@@ -302,6 +302,11 @@ public final class SharedWal implements AutoCloseable {
                 needed);
         append(FrameKind.TRIM, needed, NO_PAYLOAD, 0);
         sync();
+        Invariants.check(
+                unsyncedBytes() == 0,
+                "segments are deleted only once the records that replace them are durable",
+                syncedEnd,
+                active.end());
         try {
             spares.takeSegments(oldest, needed);
         } catch (IOException e) {

@@ -12,7 +12,9 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -178,6 +180,15 @@ final class IndexWork implements Work {
             }
         }
         if (phase == Phase.TELLING && context.feed().isTold(table)) {
+            Invariants.check(
+                    context.tables().find(table).stream()
+                            .flatMap(record -> record.table().schema().globalIndexes().stream())
+                            .filter(other -> other.state().status() != IndexStatus.DELETING)
+                            .allMatch(
+                                    kept -> Collections.disjoint(groupsOf(kept), groupsOf(index))),
+                    "no replica is dropped of an index that the stored record keeps",
+                    table,
+                    index.name());
             phase = Phase.DROPPING;
         }
         if (phase == Phase.DROPPING) {

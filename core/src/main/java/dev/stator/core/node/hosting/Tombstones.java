@@ -178,8 +178,8 @@ public final class Tombstones {
         checkpoint(ReplicaRecord.Ended.key(shard.address().instance()));
         for (GroupId group : gone) {
             Invariants.check(
-                    ended.contains(group),
-                    "only the tombstone of an ended group is forgotten",
+                    isGone(group),
+                    "a tombstone is forgotten only if its group has ended and has nothing here",
                     group,
                     ended);
             if (dropped.remove(group) != null) {

@@ -14,6 +14,7 @@ import dev.stator.core.wire.ScrubMessage.HealWanted;
 import dev.stator.core.wire.ScrubMessage.NoDigest;
 import dev.stator.core.wire.ScrubPass;
 import dev.stator.model.Bytes;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.Collection;
@@ -303,7 +304,7 @@ final class ReplicaComparison {
                 StoreKey.allOf(replica.partition().descriptor()).stream()
                         .filter(range -> range.contains(first.key().unsafeArray()))
                         .toList();
-        List<Bytes> keys =
+        List<Difference> healed =
                 differences.stream()
                         .takeWhile(each ->
                                 each.agreeing().contains(source)
@@ -311,8 +312,15 @@ final class ReplicaComparison {
                                                 .anyMatch(range ->
                                                         range.contains(each.key().unsafeArray())))
                         .filter(each -> each.wrong().contains(wrong))
-                        .map(Difference::key)
                         .toList();
+        for (Difference each : healed) {
+            Invariants.check(
+                    each.agreeing().size() >= 2 && !each.agreeing().contains(wrong),
+                    "a row is healed only if two other replicas agree on it",
+                    wrong,
+                    each.agreeing());
+        }
+        List<Bytes> keys = healed.stream().map(Difference::key).toList();
         return new HealWanted(replica.id(), step.lsn(), source, keys);
     }
 }

@@ -14,6 +14,7 @@ import dev.stator.core.wire.SnapshotMessage.SnapshotTaken;
 import dev.stator.core.wire.SnapshotMessage.SnapshotWanted;
 import dev.stator.core.wire.SnapshotMessage.Span;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -181,6 +182,11 @@ final class IncomingSnapshot {
             transfer = null;
             return;
         }
+        Invariants.check(
+                !replica.storage().hasItems(),
+                "a snapshot overwrites only a replica that has given up its items",
+                replica.id().value(),
+                chunk.lsn());
         of.waiting.remove(of.begun++);
         busy = true;
         completing = chunk.last();

@@ -9,6 +9,7 @@ import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.ReplicaDescriptor;
@@ -301,6 +302,12 @@ final class Repair {
                     "a repair has noted every entry that its replica has taken",
                     notedLsn,
                     partition.committedLsn());
+            Invariants.check(
+                    StoreKey.allOf(replica.partition().descriptor()).stream()
+                            .anyMatch(own -> own.contains(found.range())),
+                    "a repair replaces only keys that its replica still owns",
+                    replica.id(),
+                    StoreRanges.of(found.range()));
             NavigableMap<byte[], StoreWrite> rows = new TreeMap<>(Arrays::compareUnsigned);
             found.rows().forEach(row -> rows.put(row.key(), SnapshotWriter.withOwnArray(row)));
             for (Change change : changes) {

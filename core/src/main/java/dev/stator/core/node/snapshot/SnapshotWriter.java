@@ -8,11 +8,13 @@ import dev.stator.core.store.RangeDelete;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.store.StorePosition;
 import dev.stator.core.store.StoreRange;
+import dev.stator.core.store.StoreRanges;
 import dev.stator.core.store.StoreWrite;
 import dev.stator.core.wire.ReplicaDescriptor;
 import dev.stator.core.wire.SnapshotCursor;
 import dev.stator.core.wire.SnapshotMessage.SnapshotChunk;
 import dev.stator.core.wire.SnapshotMessage.Span;
+import dev.stator.replication.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +106,11 @@ final class SnapshotWriter {
      *     the snapshot is on disk. It does not run after {@link #end}
      */
     void write(SnapshotChunk chunk, Runnable then) {
+        Invariants.check(
+                staysInRanges(chunk),
+                "a snapshot changes only the keys that its replica has vacated",
+                descriptor.group().value(),
+                chunk.lsn());
         Optional<StoreRange> ofFile = rangeOfFile(chunk);
         taken = chunk.to();
         takenBytes += StoreWrite.sizeBytes(chunk.writes());
@@ -116,6 +123,13 @@ final class SnapshotWriter {
         } else {
             next.run();
         }
+    }
+
+    private boolean staysInRanges(SnapshotChunk chunk) {
+        StoreRanges own = StoreRanges.of(ranges);
+        return chunk.writes().stream().allMatch(write -> own.contains(write.key()))
+                && chunk.span().map(Span::rangeDeletes).orElse(List.of()).stream()
+                        .allMatch(delete -> StoreRanges.of(delete.range()).without(own).isEmpty());
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.storage.archive.log.ArchiveRecordCodec;
 import dev.stator.storage.disk.DamagedFileException;
@@ -308,6 +309,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
             } else {
                 lose(file.sizeBytes() - offset, "it cannot be read: " + e.getMessage());
             }
+            file.skipFrom(offset);
             return null;
         }
     }
@@ -319,8 +321,14 @@ public final class Spool implements SpoolIntake, AutoCloseable {
         isLossTold.set(false);
     }
 
-    synchronized void delete(SpoolFile file) throws IOException {
+    /** Deletes a file whose first bytes are in a log object. */
+    synchronized void delete(SpoolFile file, long uploadedBytes) throws IOException {
         checkOpen();
+        Invariants.check(
+                !file.isOpen() && uploadedBytes + file.skippedBytes() == file.sizeBytes(),
+                "a file is deleted only once it is sealed, and uploaded or reported as lost",
+                uploadedBytes,
+                file.sizeBytes());
         files.delete(file);
     }
 

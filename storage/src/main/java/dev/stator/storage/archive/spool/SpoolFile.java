@@ -37,6 +37,7 @@ final class SpoolFile {
     private @Nullable DiskFile open;
     private long sizeBytes;
     private long syncedBytes;
+    private long skippedBytes;
     private OptionalLong failedAtMillis = OptionalLong.empty();
 
     private SpoolFile(Disk disk, long number, long createdMillis, boolean isOfEarlierRun) {
@@ -169,6 +170,16 @@ final class SpoolFile {
     /** Notes that all blocks could be read. */
     void wasRead() {
         failedAtMillis = OptionalLong.empty();
+        skippedBytes = 0;
+    }
+
+    /** Notes that the blocks from an offset on were reported as lost. */
+    void skipFrom(long offset) {
+        skippedBytes = sizeBytes - offset;
+    }
+
+    long skippedBytes() {
+        return skippedBytes;
     }
 
     private DamagedFileException damaged(long offset) {

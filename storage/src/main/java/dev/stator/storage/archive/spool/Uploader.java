@@ -215,22 +215,24 @@ public final class Uploader {
     private void upload(SpoolFile file) throws IOException {
         byte[] block = spool.read(file, 0);
         if (block == null) {
-            spool.delete(file);
+            spool.delete(file, 0);
             return;
         }
         LogObjectName name =
                 new LogObjectName(setup.cluster(), setup.node(), setup.run(), sequence + 1);
         LogObjectWriter object = new LogObjectWriter(name, setup.seal());
-        for (long offset = 0; block != null; block = spool.read(file, offset)) {
+        long offset = 0;
+        while (block != null) {
             object.addEncoded(block);
             offset += SpoolFile.HEAD_BYTES + block.length;
+            block = spool.read(file, offset);
         }
         // If an earlier attempt has taken the name with other bytes, the file gets the next one.
         boolean hasFile = setup.store().create(name.toString(), object.finish());
         spool.uploaded(new ArchiveReport.Uploaded(name.run(), name.sequence()));
         sequence++;
         if (hasFile) {
-            spool.delete(file);
+            spool.delete(file, offset);
         }
     }
 }
