@@ -99,7 +99,7 @@ class DisasterTest {
         stator.close();
     }
 
-    private static String admin(Stator server, int exitCode, String... words) {
+    static String admin(Stator server, int exitCode, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(out, true, UTF_8);
         List<String> all = new ArrayList<>(List.of("admin"));
@@ -119,7 +119,7 @@ class DisasterTest {
                         .toArray(String[]::new));
     }
 
-    private static String verify(int exitCode, Path place, String... flags) throws Exception {
+    static String verify(int exitCode, Path place, String... flags) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
@@ -128,7 +128,7 @@ class DisasterTest {
                 System.getProperty(
                         "surefire.test.class.path", System.getProperty("java.class.path")));
         command.addAll(List.of("dev.stator.server.cli.Main", "verify", "--archive=" + place));
-        command.add("--state=" + directory.resolve("verify.state"));
+        command.add("--state=" + place.resolveSibling("verify.state"));
         command.addAll(List.of(flags));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -55,7 +55,8 @@ class ReleasedDirectoryTest {
                 "format-6",
                 "format-7",
                 "format-8",
-                RELEASED_EIGHT
+                RELEASED_EIGHT,
+                "format-9-a3c292c0"
             })
     void everyItemIsThere(String format, @TempDir Path directory) throws Exception {
         unpack("/released/" + format + ".zip", directory);
@@ -141,8 +142,13 @@ class ReleasedDirectoryTest {
 
     /** All items of the table, or of an index of that name, by their sort keys. */
     static List<Map<String, AttributeValue>> read(DynamoDbClient client, String index) {
+        return read(client, TABLE, index);
+    }
+
+    static List<Map<String, AttributeValue>> read(
+            DynamoDbClient client, String table, String index) {
         List<Map<String, AttributeValue>> items = new ArrayList<>();
-        ScanRequest.Builder scan = ScanRequest.builder().tableName(TABLE);
+        ScanRequest.Builder scan = ScanRequest.builder().tableName(table);
         client.scan(
                         index.isEmpty()
                                 ? scan.consistentRead(true).build()

@@ -60,6 +60,20 @@ class ReleasedMessagesTest {
         }
     }
 
+    @Test
+    void theThirdReleaseDecodesExactlyTheMessagesUpToLevelNine() throws Exception {
+        URL[] jar = {ReleasedMessagesTest.class.getResource("/released/a3c292c0.jar")};
+        try (var third = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
+            Method decode =
+                    third.loadClass(MessageCodec.class.getName()).getMethod("decode", byte[].class);
+            assertThat(examples())
+                    .allSatisfy(example ->
+                            assertThat(decodes(decode, example.bytes()))
+                                    .as(example.text())
+                                    .isEqualTo(example.level() <= 9));
+        }
+    }
+
     private static boolean decodes(Method decode, byte[] bytes) throws IllegalAccessException {
         try {
             decode.invoke(null, (Object) bytes);
