@@ -85,7 +85,7 @@ class ReplicaLossTest extends ShardFixture {
 
     private static SnapshotMessage.SnapshotChunk chunk(long id, long lsn, boolean last) {
         List<StoreWrite> writes =
-                List.of(new StoreWrite.Put(new byte[] {(byte) id}, new byte[] {(byte) lsn}));
+                List.of(new StoreWrite.Put(StoreKey.change(GROUP, id), new byte[] {(byte) lsn}));
         return new SnapshotMessage.SnapshotChunk(GROUP, id, 0, lsn, STATE, writes, last);
     }
 

@@ -10,6 +10,7 @@ import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
 import dev.stator.core.format.SplitHistory;
+import dev.stator.core.format.StoreKey;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.partition.PartitionHost.Urgency;
 import dev.stator.core.store.StoreBatch;
@@ -275,7 +276,7 @@ class StorageShardTest extends ShardFixture {
                 index,
                 lsn,
                 STATE,
-                List.of(new StoreWrite.Put(new byte[] {(byte) index}, new byte[] {(byte) lsn})),
+                List.of(new StoreWrite.Put(StoreKey.change(GROUP, index), new byte[] {(byte) lsn})),
                 last);
     }
 

@@ -101,6 +101,19 @@ class SalvageTest {
         }
     }
 
+    @Test
+    void aCopyThatLacksRowsOrABatchIsNotFinished() throws IOException {
+        try (RocksPartitionStore store = RocksPartitionStore.open(filled("node"), OPTIONS);
+                Salvage copy = new Salvage(store, parent.resolve("copy"), OPTIONS)) {
+            copy.begin();
+            assertThatThrownBy(copy::finish).hasMessageContaining("after its last key");
+            do {
+                write(store, put(0));
+            } while (copy.step());
+            assertThatThrownBy(copy::finish).hasMessageContaining("the same positions");
+        }
+    }
+
     private static void salvage(ReplaceableStore store) {
         assertThatThrownBy(() -> store.scan(ALL, (_, _) -> true))
                 .isInstanceOf(CorruptStoreException.class);

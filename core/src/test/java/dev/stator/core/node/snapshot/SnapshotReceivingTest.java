@@ -1,6 +1,7 @@
 package dev.stator.core.node.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.ReplicaRecordCodec;
@@ -30,7 +31,9 @@ import dev.stator.core.wire.SnapshotMessage.SnapshotTaken;
 import dev.stator.core.wire.SnapshotMessage.SnapshotWanted;
 import dev.stator.model.key.KeyRange;
 import dev.stator.replication.Ballot;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.Timing;
@@ -129,6 +132,20 @@ class SnapshotReceivingTest extends ShardFixture {
         assertThat(taken()).containsExactly(0);
         deliver(B, sound);
         assertThat(taken()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aChunkWithARowOfAnotherGroupWritesNothing() {
+        receive(1);
+        effects.batches.clear();
+        List<StoreWrite> rows =
+                List.of(new StoreWrite.Put(StoreKey.catalog(GroupId.SYSTEM), VALUE));
+        SnapshotChunk foreign =
+                new SnapshotChunk(GROUP, 1, 1, LSN, STATE, rows, false)
+                        .spanning(cursor(1), cursor(2).key(), List.of());
+
+        assertThatThrownBy(() -> deliver(B, foreign)).isInstanceOf(Invariants.Violation.class);
+        assertThat(effects.batches).isEmpty();
     }
 
     @Test
