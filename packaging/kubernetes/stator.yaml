@@ -13,6 +13,9 @@ data:
       - {name: stator-c-0, zone: c, rpc: "stator-c-0.stator-nodes:7400", http: "0.0.0.0:8000", dataDir: /data/stator}
     metrics: "0.0.0.0:9464"
     credentialsFile: /etc/stator-keys/credentials.yaml
+    # Backups and point-in-time recovery need it. Keep the bucket outside this Kubernetes cluster.
+    archive: s3://your-bucket/stator # CHANGE
+    archiveEndpoint: https://s3.example:9000 # CHANGE, or remove it for Amazon S3
   # An empty volume is filled from the other nodes where the node was a member.
   start: |
     set -eu
@@ -38,6 +41,16 @@ stringData:
   credentials.yaml: |
     credentials:
       - {accessKeyId: AKIDEXAMPLE, secretAccessKey: choose-your-own, operator: true} # CHANGE
+---
+# The credentials of the archive's bucket.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: stator-archive
+stringData:
+  AWS_ACCESS_KEY_ID: key-of-the-bucket # CHANGE
+  AWS_SECRET_ACCESS_KEY: secret-of-the-bucket # CHANGE
+  AWS_REGION: us-east-1 # CHANGE
 ---
 # For clients: http://stator:8000
 apiVersion: v1
@@ -128,6 +141,8 @@ items:
                 image: stator # CHANGE
                 imagePullPolicy: IfNotPresent
                 command: [sh, /etc/stator/start]
+                envFrom:
+                  - secretRef: {name: stator-archive}
                 env:
                   - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
                   - {name: STATOR_MEMORY, value: "75%"} # Of the limit below; the rest is for the page cache.

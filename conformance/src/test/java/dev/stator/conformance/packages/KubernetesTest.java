@@ -86,6 +86,7 @@ class KubernetesTest {
         NodeConfig config = config("stator-b-0", EmptyDirectory.IS_REFILLED);
         assertThat(config.nodes()).extracting(NodeEntry::zone).containsExactly("a", "b", "c");
         assertThat(config.access().credentials()).hasSize(1);
+        assertThat(config.archive().location()).isPresent();
     }
 
     @Test
