@@ -81,6 +81,8 @@
     <test.tuning>-XX:TieredStopAtLevel=1</test.tuning>
     <!-- The whole ./build runs the tests that only compute in Maven processes of their own. -->
     <computing.skip>false</computing.skip>
+    <!-- bin/soak runs these tests. -->
+    <test.excludedTags>soak</test.excludedTags>
   </properties>
 
   <dependencyManagement>
@@ -261,6 +263,7 @@
         <configuration>
           <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -ea -Xmx2g -XX:+UseSerialGC ${test.tuning}</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${test.excludedTags}</excludedGroups>
         </configuration>
       </plugin>
       <plugin>

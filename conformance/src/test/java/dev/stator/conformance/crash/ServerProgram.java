@@ -53,6 +53,23 @@ final class ServerProgram {
         return command(options, JAR.get() + File.pathSeparator + CLASS_PATH);
     }
 
+    /**
+     * The program of this build with a memory budget, and with the flags that the launcher gives
+     * it.
+     */
+    static List<String> withMemory(String budget) {
+        String script =
+                """
+                export STATOR_MEMORY="$0" STATOR_JAVA_OPTS=
+                java=$1 classes=$2 main=$3
+                shift 3
+                . ../bin/programs
+                flags_of server "$@"
+                exec "$java" $tuning $jvm_flags -Djava.library.path="$PWD/../server/target/lib/native" -cp "$classes" "$main" "$@"
+                """;
+        return List.of("sh", "-c", script, budget, JAVA.getFirst(), CLASS_PATH, MAIN);
+    }
+
     /** The program of a release, whose classes are in the archive. */
     static List<String> released(Path archive, List<String> javaOptions) {
         return command(javaOptions, archive + File.pathSeparator + CLASS_PATH);

@@ -121,7 +121,14 @@ final class ThreeProcesses {
 
     /** Starts a node whose configuration file has this line, too. */
     void startWith(String name, String line) throws IOException {
-        start(name, program(), ownFile(name, line + "\n" + Files.readString(config)));
+        startWith(name, program(), line);
+    }
+
+    /**
+     * @param program see {@link ServerProgram}
+     */
+    void startWith(String name, List<String> program, String line) throws IOException {
+        start(name, program, ownFile(name, line + "\n" + Files.readString(config)));
     }
 
     private Path ownFile(String name, String text) throws IOException {
@@ -131,6 +138,10 @@ final class ThreeProcesses {
     /** Starts a node of another version: its classes are in the archive. */
     void startReleased(String name, Path archive) throws IOException {
         start(name, ServerProgram.released(archive, javaOptions), config);
+    }
+
+    void startReleased(String name, Path archive, String line) throws IOException {
+        startWith(name, ServerProgram.released(archive, javaOptions), line);
     }
 
     /**

@@ -1,0 +1,45 @@
+package dev.stator.conformance.clients;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** ShellCheck has no warning for a shell script, or for a file that one sources. */
+class ShellScriptsTest {
+    private static final Path ROOT = Path.of("..");
+    private static final List<String> DIRECTORIES = List.of("", ".ci", "bin", "packaging", "spec");
+    private static final Pattern SHEBANG = Pattern.compile("#!.*\\b(ba)?sh");
+
+    @Test
+    void shellCheckPasses() throws Exception {
+        Installed.require(
+                Installed.works(ROOT, "shellcheck", "--version"), "ShellCheck is not installed");
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "shellcheck",
+                                "--external-sources",
+                                "--check-sourced",
+                                "--severity=warning"));
+        for (String directory : DIRECTORIES) {
+            try (Stream<Path> files = Files.list(ROOT.resolve(directory))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    try (Stream<String> lines = Files.lines(file, ISO_8859_1)) {
+                        if (lines.limit(1).anyMatch(SHEBANG.asMatchPredicate())) {
+                            command.add(ROOT.relativize(file).toString());
+                        }
+                    }
+                }
+            }
+        }
+        assertThat(command).contains("build", "bin/soak", "packaging/stator");
+        assertThat(Installed.run(ROOT, command)).isEqualTo(new Installed.Result(0, ""));
+    }
+}
