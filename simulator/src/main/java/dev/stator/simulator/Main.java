@@ -299,7 +299,7 @@ public final class Main implements Callable<Integer> {
         }
         Verdict verdict;
         try {
-            verdict = new SimulationRun(theSeed, options, trace).run();
+            verdict = SimulationRun.verdictOf(theSeed, options, trace);
         } catch (OutOfMemoryError e) {
             throw new HeapExhaustedException(theSeed, e);
         }

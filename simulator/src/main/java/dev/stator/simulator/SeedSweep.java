@@ -67,7 +67,7 @@ final class SeedSweep {
     }
 
     private Verdict history(long seed) {
-        return new SimulationRun(seed, options, new Trace(0, line -> {})).run();
+        return SimulationRun.verdictOf(seed, options, new Trace(0, line -> {}));
     }
 
     private Verdict take(Running running) {

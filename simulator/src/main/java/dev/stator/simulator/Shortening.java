@@ -52,6 +52,6 @@ final class Shortening {
 
     private boolean fails(RunOptions options) {
         runsLeft--;
-        return !new SimulationRun(seed, options, new Trace(0, line -> {})).run().passed();
+        return !SimulationRun.verdictOf(seed, options, new Trace(0, line -> {})).passed();
     }
 }

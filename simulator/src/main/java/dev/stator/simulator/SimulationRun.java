@@ -11,6 +11,7 @@ import dev.stator.simulator.check.LocalIndexChecker;
 import dev.stator.simulator.check.PreparedItemsChecker;
 import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.ReplicasEqualChecker;
+import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -22,6 +23,7 @@ import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.Nemesis;
 import dev.stator.simulator.fault.Swarm;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.recovery.RecoveryHistory;
 import dev.stator.simulator.workload.ExpiringTable;
 import dev.stator.simulator.workload.FinalReading;
 import dev.stator.simulator.workload.IndexClient;
@@ -32,6 +34,7 @@ import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -219,6 +222,28 @@ public final class SimulationRun {
             return drawn.withSplits(SECOND);
         }
         return (bug.needsSnapshots() ? drawn.withManySnapshots() : drawn).withoutSplits();
+    }
+
+    /** Runs the history of any seed, also a {@link RecoveryHistory}. */
+    static Verdict verdictOf(long seed, RunOptions options, Trace trace) {
+        if (!RecoveryHistory.has(seed)
+                || options.size().isPresent()
+                || options.upgradeFrom().isPresent()) {
+            return new SimulationRun(seed, options, trace).run();
+        }
+        Simulation simulation = new Simulation(seed, trace);
+        RecoveryHistory history = new RecoveryHistory(seed, simulation);
+        List<Violation> violations = history.run(options.bug(), options.strikesMax());
+        return new Verdict(
+                seed,
+                violations,
+                trace.digest(),
+                List.of("incidents  " + history.incidents(), extentOf(simulation)),
+                new Verdict.Extent(
+                        history.incidents().size(),
+                        simulation.nowNanos(),
+                        simulation.events(),
+                        Map.of()));
     }
 
     /** Runs it from its start to its verdict. */
@@ -480,12 +505,7 @@ public final class SimulationRun {
         if (streamed) {
             summary.add("streams    %d records read".formatted(checkers.streams().records()));
         }
-        summary.add(
-                String.format(
-                        Locale.ROOT,
-                        "simulated  %.1f s in %d events",
-                        simulation.nowNanos() / (double) SECOND,
-                        simulation.eventsRun()));
+        summary.add(extentOf(simulation));
         return new Verdict(
                 seed,
                 checkers.violations().found(),
@@ -496,5 +516,13 @@ public final class SimulationRun {
                         simulation.nowNanos(),
                         simulation.events(),
                         nemesis.counts()));
+    }
+
+    private static String extentOf(Simulation simulation) {
+        return String.format(
+                Locale.ROOT,
+                "simulated  %.1f s in %d events",
+                simulation.nowNanos() / (double) SECOND,
+                simulation.eventsRun());
     }
 }

@@ -2,9 +2,7 @@ package dev.stator.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.node.ReplicaStatus;
-import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.operations.api.ApiRequest;
 import dev.stator.core.operations.api.ApiResponse;
 import dev.stator.core.operations.api.ExpressionAttributes;
@@ -16,25 +14,20 @@ import dev.stator.core.operations.api.WriteCondition;
 import dev.stator.core.operations.api.WriteReturns;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.core.wire.Envelope;
-import dev.stator.core.wire.FeatureLevel;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
-import dev.stator.replication.Limits;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Guarantees;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.ClusterObserver;
-import dev.stator.simulator.cluster.NetworkConditions;
-import dev.stator.simulator.cluster.NodeConditions;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.UsualConditions;
-import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.plant.PlantedBug;
@@ -51,21 +44,7 @@ abstract class CalmCluster {
     static final long SECOND = 1_000 * MILLIS;
     static final String TABLE = "accounts";
 
-    static final UsualConditions USUAL =
-            new UsualConditions(
-                    new NodeConditions(
-                            Latency.micros(200, 2_000),
-                            Latency.micros(20, 500),
-                            Latency.micros(5, 300),
-                            Latency.micros(300_000, 4_000_000),
-                            64 << 20),
-                    NetworkConditions.calm(Latency.micros(100, 1_000)),
-                    Limits.DEFAULT,
-                    false,
-                    false,
-                    StreamPeriods.DEFAULT.shardMillis(),
-                    FeatureLevel.HIGHEST,
-                    SplitLimits.DEFAULT);
+    static final UsualConditions USUAL = UsualConditions.CALM;
 
     final Simulation simulation;
     final SimulatedCluster cluster;

@@ -286,7 +286,8 @@ public final class Checkers implements ClusterObserver {
         violations.add("invariants", "node " + node.name() + " cannot start: " + describe(cause));
     }
 
-    private static String describe(Throwable cause) {
+    /** Returns a failure with the top of its stack. */
+    public static String describe(Throwable cause) {
         StringBuilder text = new StringBuilder(cause.toString());
         StackTraceElement[] trace = cause.getStackTrace();
         for (int i = 0; i < Math.min(trace.length, 6); i++) {

@@ -33,7 +33,7 @@ final class JobProcess {
                         epoch -> new Epoch(thread.store(), archive.seal(), cluster, epoch),
                         READER_BYTES);
         ItemSource source = new OldSource(own, old, READER_BYTES);
-        SimulatedBucket bucket = new SimulatedBucket(thread.client(), archive.store().bucket());
+        SimulatedBucket bucket = new SimulatedBucket(thread.client(), archive);
         this.worker =
                 new ArchiveWorker(
                         source,

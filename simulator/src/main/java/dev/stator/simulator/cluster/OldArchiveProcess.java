@@ -37,7 +37,10 @@ final class OldArchiveProcess {
 
     private long step() {
         try {
-            return process.clock().realNanos(TimeUnit.MILLISECONDS.toNanos(archives.step()));
+            return process.clock()
+                    .realNanos(
+                            TimeUnit.MILLISECONDS.toNanos(
+                                    Math.min(archives.step(), archives.checks().step())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,9 +1,11 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.core.transfer.TransferSpec;
+import dev.stator.interchange.files.ExportLayout;
 import dev.stator.storage.transfer.Bucket;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -13,13 +15,20 @@ final class SimulatedBucket implements Bucket {
     private final SimulatedObjectStore.Client client;
     private final NavigableMap<String, byte[]> objects;
 
-    SimulatedBucket(SimulatedObjectStore.Client client, NavigableMap<String, byte[]> objects) {
+    /** The bucket answers wrongly whenever this place does. */
+    private final SimulatedPlace answers;
+
+    SimulatedBucket(SimulatedObjectStore.Client client, SimulatedArchive archive) {
         this.client = client;
-        this.objects = objects;
+        this.objects = archive.store().bucket();
+        this.answers = archive.place();
     }
 
     private static Listed listed(String key, byte[] content) {
-        return new Listed(key, content.length, Integer.toHexString(Arrays.hashCode(content)));
+        return new Listed(
+                key,
+                content.length,
+                HexFormat.of().formatHex(ExportLayout.md5(content).unsafeArray()));
     }
 
     @Override
@@ -45,7 +54,8 @@ final class SimulatedBucket implements Bucket {
         if (content == null || !listed(object.key(), content).equals(object)) {
             throw new IOException(object.key() + " has changed");
         }
-        return Arrays.copyOfRange(content, (int) offset, (int) offset + length);
+        return answers.answer(
+                object.key(), Arrays.copyOfRange(content, (int) offset, (int) offset + length));
     }
 
     @Override

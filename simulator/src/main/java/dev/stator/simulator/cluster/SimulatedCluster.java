@@ -163,6 +163,11 @@ public final class SimulatedCluster {
         this.listed = List.copyOf(nodes.sequencedValues());
     }
 
+    /** Returns new machines of the same kind, on a network of their own. */
+    public SimulatedCluster another() {
+        return new SimulatedCluster(simulation, setup, observer);
+    }
+
     /** Returns machines on a network of their own, with copies of the founders' directories. */
     public SimulatedCluster copy() {
         SimulatedCluster copy = new SimulatedCluster(simulation, setup, observer, nodeIds());

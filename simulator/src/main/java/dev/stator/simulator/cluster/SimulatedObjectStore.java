@@ -3,6 +3,7 @@ package dev.stator.simulator.cluster;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.storage.archive.objects.MissingPlaceException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.ObjectStore.Listed;
 import java.io.IOException;
@@ -51,6 +52,13 @@ public final class SimulatedObjectStore {
     /** Returns a place for archives, which is empty at first. */
     public SimulatedPlace place(String name) {
         return places.computeIfAbsent(name, _ -> new SimulatedPlace(simulation, random));
+    }
+
+    /** Exchanges the names of two places, for the processes that start from now on. */
+    public void swap(String one, String other) {
+        SimulatedPlace first = place(one);
+        places.put(one, place(other));
+        places.put(other, first);
     }
 
     /** Returns the objects of exports and imports, by key. */
@@ -112,7 +120,8 @@ public final class SimulatedObjectStore {
     private record Access(Client client, SimulatedPlace place) implements ObjectStore {
         private void call(Runnable effect) throws IOException {
             if (place.isMissing()) {
-                throw new IOException("the bucket does not exist");
+                throw new MissingPlaceException(
+                        "the bucket does not exist", new IOException("404"));
             }
             client.call(effect);
         }

@@ -1,8 +1,10 @@
 package dev.stator.simulator.cluster;
 
+import dev.stator.core.autoadmin.context.StreamPeriods;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.replication.Limits;
+import dev.stator.simulator.engine.Latency;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +29,23 @@ public record UsualConditions(
         int snapshotLevel,
         SplitLimits splits,
         boolean backlogs) {
+    /** Ordinary machines and networks, with the server's limits. */
+    public static final UsualConditions CALM =
+            new UsualConditions(
+                    new NodeConditions(
+                            Latency.micros(200, 2_000),
+                            Latency.micros(20, 500),
+                            Latency.micros(5, 300),
+                            Latency.micros(300_000, 4_000_000),
+                            64 << 20),
+                    NetworkConditions.calm(Latency.micros(100, 1_000)),
+                    Limits.DEFAULT,
+                    false,
+                    false,
+                    StreamPeriods.DEFAULT.shardMillis(),
+                    FeatureLevel.HIGHEST,
+                    SplitLimits.DEFAULT);
+
     /** Without backlogs. */
     public UsualConditions(
             NodeConditions machines,

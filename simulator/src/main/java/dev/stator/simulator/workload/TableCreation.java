@@ -42,11 +42,12 @@ public final class TableCreation {
     }
 
     /** The same without sort key and stream: its items spread over all partitions. */
-    static ApiRequest spread(String name, int partitions) {
+    public static CreateTableRequest spread(String name, int partitions) {
         return provisioned(builder(name, false, false), partitions);
     }
 
-    private static ApiRequest provisioned(CreateTableRequest.Builder builder, int partitions) {
+    private static CreateTableRequest provisioned(
+            CreateTableRequest.Builder builder, int partitions) {
         long readUnits = (long) partitions * InitialPartitions.READ_UNITS_EACH;
         return builder.billingMode(BillingMode.PROVISIONED)
                 .throughput(

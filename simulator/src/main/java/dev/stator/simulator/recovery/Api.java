@@ -1,0 +1,258 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.ArchiveResponse;
+import dev.stator.core.operations.api.BackupRequest;
+import dev.stator.core.operations.api.BackupResponse;
+import dev.stator.core.operations.api.DescribeArchiveRequest;
+import dev.stator.core.operations.api.DescribeTableRequest;
+import dev.stator.core.operations.api.DescribeTableResponse;
+import dev.stator.core.operations.api.ListBackupsResponse;
+import dev.stator.core.operations.api.RangeRead;
+import dev.stator.core.operations.api.ScanRequest;
+import dev.stator.core.operations.api.ScanResponse;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.Backup;
+import dev.stator.core.wire.LossListing;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.engine.WallClock;
+import dev.stator.simulator.recovery.BrokenPromise.Rule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A client of one cluster. But for {@link #send}, each call runs the simulation until its answer.
+ */
+final class Api {
+    private static final Duration STEP = Duration.ofMillis(5);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration CALL_MAX = Duration.ofSeconds(15);
+    private static final Duration WAIT_MAX = Duration.ofMinutes(5);
+    private static final int PAGE_MAX = 100;
+
+    /** How a request has ended; without either member, its router has died. */
+    record Answer(Optional<ApiResponse> response, Optional<ApiError> error) {
+        <T> Optional<T> as(Class<T> kind) {
+            return response.map(kind::cast);
+        }
+
+        boolean is(Class<? extends ApiError> kind) {
+            return error.filter(kind::isInstance).isPresent();
+        }
+
+        boolean isUnknown() {
+            return (response.isEmpty() && error.isEmpty())
+                    || is(ApiError.InternalServerError.class);
+        }
+
+        boolean isRetryable() {
+            return isUnknown()
+                    || is(ApiError.ServiceUnavailable.class)
+                    || is(ApiError.Throttling.class);
+        }
+    }
+
+    private final SimulatedCluster cluster;
+    private final Simulation simulation;
+    private final SplittableRandom random;
+    private Object lastAnswer = "none";
+
+    Api(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        this.simulation = cluster.simulation();
+        this.random = simulation.split();
+    }
+
+    long nowMillis() {
+        return WallClock.trueMillis(simulation);
+    }
+
+    void pass(Duration time) {
+        simulation.runFor(time.toNanos());
+        if (simulation.stopped()) {
+            throw new BrokenPromise(Rule.INVARIANTS, "a node has failed");
+        }
+    }
+
+    /** Returns the first result within a time. */
+    <T> Optional<T> poll(Duration time, Supplier<Optional<T>> result) {
+        long endNanos = simulation.nowNanos() + time.toNanos();
+        Optional<T> found = result.get();
+        while (found.isEmpty() && simulation.nowNanos() < endNanos) {
+            pass(POLL);
+            found = result.get();
+        }
+        return found;
+    }
+
+    <T> T await(String what, Supplier<Optional<T>> result) {
+        return poll(WAIT_MAX, result)
+                .orElseThrow(() ->
+                        new BrokenPromise(
+                                Rule.PROGRESS,
+                                "waited in vain for %s; the last answer: %.3000s"
+                                        .formatted(what, lastAnswer)));
+    }
+
+    void until(String what, BooleanSupplier holds) {
+        await(what, () -> Optional.of(what).filter(_ -> holds.getAsBoolean()));
+    }
+
+    private SimulatedNode anyNode() {
+        return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+    }
+
+    void send(ApiRequest request, Consumer<Answer> then) {
+        ClientCall call =
+                new ClientCall() {
+                    @Override
+                    public void answered(ApiResponse response) {
+                        then.accept(new Answer(Optional.of(response), Optional.empty()));
+                    }
+
+                    @Override
+                    public void failed(ApiError error) {
+                        then.accept(new Answer(Optional.empty(), Optional.of(error)));
+                    }
+
+                    @Override
+                    public void lost() {
+                        then.accept(new Answer(Optional.empty(), Optional.empty()));
+                    }
+                };
+        SimulatedNode node = anyNode();
+        if (!node.isRunning() || !node.request(call, request)) {
+            call.failed(new ApiError.ServiceUnavailable(node.name() + " is down"));
+        }
+    }
+
+    private <T> Optional<T> answerOf(Consumer<Consumer<T>> call) {
+        List<T> answers = new ArrayList<>();
+        call.accept(answers::add);
+        for (long left = CALL_MAX.dividedBy(STEP); answers.isEmpty() && left > 0; left--) {
+            pass(STEP);
+        }
+        lastAnswer = answers;
+        return answers.stream().findFirst();
+    }
+
+    /** Retries as an SDK does, within a time. */
+    Optional<Answer> attempt(ApiRequest request, Duration time) {
+        return poll(
+                time,
+                () ->
+                        this.<Answer>answerOf(then -> send(request, then))
+                                .filter(answer -> !answer.isRetryable()));
+    }
+
+    /** Retries until the request is served or refused. */
+    Answer ask(ApiRequest request) {
+        return await(request.toString(), () -> attempt(request, Duration.ZERO));
+    }
+
+    /** Retries until the request is served. */
+    <T> T get(ApiRequest request, Class<T> kind) {
+        return await(request.toString(), () -> ask(request).as(kind));
+    }
+
+    /** Retries until auto-admin gives an answer of this kind. */
+    <T> T administer(AdminRequest request, Class<T> kind) {
+        return await(
+                request.toString(),
+                () ->
+                        Optional.of(anyNode())
+                                .filter(SimulatedNode::isRunning)
+                                .flatMap(node ->
+                                        this.<AdminResponse>answerOf(
+                                                then -> node.administer(request, then)))
+                                .filter(kind::isInstance)
+                                .map(kind::cast));
+    }
+
+    /** Returns empty if there is no such table. */
+    Optional<TableStatus> statusOf(String table) {
+        return ask(new DescribeTableRequest(table))
+                .as(DescribeTableResponse.class)
+                .map(told -> told.table().tableStatus());
+    }
+
+    /** Returns all items of a table, by key. */
+    Map<String, Item> scan(String table) {
+        Map<String, Item> items = new TreeMap<>();
+        Optional<Item> after = Optional.empty();
+        do {
+            RangeRead.Builder read = new RangeRead.Builder().consistentRead(true);
+            after.ifPresent(read::exclusiveStartKey);
+            ScanResponse page =
+                    get(
+                            new ScanRequest(
+                                    table, OptionalInt.empty(), OptionalInt.empty(), read.build()),
+                            ScanResponse.class);
+            page.items().orElseThrow().forEach(item -> items.put(WriteLog.keyOf(item), item));
+            after = page.lastEvaluatedKey();
+        } while (after.isPresent());
+        return items;
+    }
+
+    ArchiveListing archive() {
+        return get(new DescribeArchiveRequest(false), ArchiveResponse.class).archive();
+    }
+
+    /** Returns what makes health fail, raises the alarm, and is counted by the metrics. */
+    List<LossListing.Loss> losses() {
+        LossListing listing =
+                await(
+                        "the losses",
+                        () ->
+                                Optional.of(
+                                                administer(
+                                                                new AdminRequest.ListLosses(
+                                                                        LossListing.LISTED_MAX),
+                                                                AdminResponse.Losses.class)
+                                                        .listing())
+                                        .filter(LossListing::isComplete));
+        List<LossListing.Loss> losses =
+                listing.losses().stream()
+                        .filter(loss -> loss.kind() != LossListing.Kind.SHORT_BACKUP)
+                        .toList();
+        if (losses.size() != listing.backups() + listing.windows()) {
+            throw new BrokenPromise(Rule.LOSSES, "the counts differ from the list: " + listing);
+        }
+        return losses;
+    }
+
+    Optional<BackupResponse> backup(String arn) {
+        return ask(new BackupRequest.Describe(arn)).as(BackupResponse.class);
+    }
+
+    List<BackupResponse> backups() {
+        return get(
+                        new BackupRequest.Listing(
+                                Optional.empty(),
+                                List.of(Backup.Type.values()),
+                                0,
+                                Long.MAX_VALUE,
+                                Optional.empty(),
+                                PAGE_MAX),
+                        ListBackupsResponse.class)
+                .backups();
+    }
+}

@@ -1,0 +1,200 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.operations.api.ArchiveResponse;
+import dev.stator.core.operations.api.BackupResponse.Status;
+import dev.stator.core.operations.api.DescribeArchiveRequest;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.LossListing;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.recovery.BrokenPromise.Rule;
+import dev.stator.simulator.recovery.Promises.Moment;
+import dev.stator.simulator.recovery.Promises.Saved;
+import dev.stator.simulator.recovery.Promises.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Has the cluster check its objects, and then holds all that it says against restores. The objects
+ * stay as they are meanwhile, so nothing excuses a false claim.
+ */
+final class ClaimChecker {
+    /** Auto-admin takes this long to bring the result of a check into its records. */
+    private static final Duration REVIEW = Duration.ofSeconds(3);
+
+    private static final int MOMENTS_MAX = 4;
+
+    private final Site site;
+    private final Api api;
+    private final Promises promises;
+    private final Restores restores;
+
+    ClaimChecker(Site site) {
+        this.site = site;
+        this.api = site.api;
+        this.promises = site.promises;
+        this.restores = new Restores(site);
+    }
+
+    /** Does what {@code scrub --now} does to the archive. */
+    void checkObjects() {
+        api.until(
+                "a check of all objects",
+                () -> {
+                    Optional<Long> tenure =
+                            tenureOf(
+                                    api.get(new DescribeArchiveRequest(true), ArchiveResponse.class)
+                                            .archive());
+                    ArchiveListing after =
+                            api.await(
+                                    "the check's end",
+                                    () ->
+                                            Optional.of(api.archive())
+                                                    .filter(told -> !told.isChecking()));
+                    api.pass(REVIEW);
+                    return tenure.isPresent() && tenure.equals(tenureOf(after));
+                });
+        site.note("has checked its objects");
+    }
+
+    private static Optional<Long> tenureOf(ArchiveListing listing) {
+        return listing.status()
+                .filter(status -> status.state() == ArchiveStatus.State.OPEN)
+                .map(ArchiveStatus::token);
+    }
+
+    /**
+     * No object is damaged, so all that was promised must be restored, and no loss may be reported.
+     */
+    void checkWhole() {
+        List<String> lost = check();
+        if (!lost.isEmpty()) {
+            throw new BrokenPromise(
+                    Rule.DURABILITY, "no object is missing or damaged, but " + lost.getFirst());
+        }
+        List<LossListing.Loss> losses = api.losses();
+        if (!losses.isEmpty()) {
+            throw new BrokenPromise(Rule.LOSSES, "a false alarm: " + losses);
+        }
+    }
+
+    /** Checks all claims, and returns the promises that the cluster rightly reports as lost. */
+    List<String> check() {
+        checkObjects();
+        promises.expire(api.nowMillis());
+        // All claims are read first, since a restore that fails may correct them.
+        Map<String, Status> statuses = statuses();
+        ArchiveListing listing = api.archive();
+        List<LossListing.Loss> losses = api.losses();
+        List<String> lost = new ArrayList<>();
+        for (Saved backup : promises.backups) {
+            Status status = statuses.getOrDefault(backup.arn(), Status.DELETED);
+            if (status == Status.DELETED) {
+                throw new BrokenPromise(
+                        Rule.DURABILITY, backup + " is gone, and nobody has deleted it");
+            }
+            Optional<String> failure = restores.failureOf(backup);
+            if (status == Status.AVAILABLE) {
+                demand(backup + " is AVAILABLE", failure);
+            } else {
+                site.simulation.happened(RareEvent.BACKUP_LOST);
+                lost.add(
+                        reported(
+                                "%s is lost: %s".formatted(backup, failure),
+                                backup.isAmong(losses)));
+            }
+        }
+        for (Moment moment : promises.moments) {
+            Optional<String> failure = restores.failureOf(moment);
+            if (isInWindow(moment, listing)) {
+                demand(moment + " is in its window", failure);
+            }
+            failure.ifPresent(
+                    why -> lost.add(reported(moment + " is lost: " + why, moment.isAmong(losses))));
+        }
+        promises.tables.forEach(table -> checkWindow(table, listing));
+        return lost;
+    }
+
+    private static String reported(String loss, boolean isReported) {
+        if (!isReported) {
+            throw new BrokenPromise(Rule.LOSSES, "health does not report that " + loss);
+        }
+        return loss;
+    }
+
+    static void demand(String claim, Optional<String> failure) {
+        if (failure.isPresent()) {
+            throw new BrokenPromise(
+                    Rule.CLAIMS, "%s, but is not restored: %s".formatted(claim, failure.get()));
+        }
+    }
+
+    /** Returns the status of each listed backup, by ARN. */
+    Map<String, Status> statuses() {
+        Map<String, Status> statuses = new TreeMap<>();
+        api.backups().forEach(told -> statuses.put(told.arn(), told.status()));
+        return statuses;
+    }
+
+    static boolean isInWindow(Moment moment, ArchiveListing listing) {
+        return Site.windowOf(moment.table(), listing)
+                .filter(window -> Site.has(window, moment.millis()))
+                .isPresent();
+    }
+
+    /** Restores the latest moment, and another that is likely to lie at an edge. */
+    private void checkWindow(Table table, ArchiveListing listing) {
+        demand(table.name() + " shows a latest restorable time", restores.failureOfLatest(table));
+        List<Long> micros = new ArrayList<>();
+        Site.windowOf(table, listing)
+                .ifPresent(window -> {
+                    micros.add(window.earliestMicros());
+                    micros.add(
+                            site.random.nextLong(
+                                    window.earliestMicros(), window.latestMicros() + 1));
+                    window.gaps()
+                            .forEach(gap ->
+                                    micros.addAll(List.of(gap.fromMicros(), gap.toMicros())));
+                });
+        long earliestMillis = Promises.earliestMillis(table, api.nowMillis());
+        List<Moment> moments =
+                micros.stream()
+                        .map(TimeUnit.MICROSECONDS::toMillis)
+                        .flatMap(millis -> Stream.of(millis - 1, millis))
+                        .map(millis -> new Moment(table, Math.max(millis, earliestMillis)))
+                        .filter(moment -> isInWindow(moment, listing))
+                        .toList();
+        if (!moments.isEmpty()) {
+            check(site.any(moments));
+        }
+    }
+
+    /** Restores a moment. That may fail only if the window lacks it. */
+    void check(Moment moment) {
+        boolean isClaimed = isInWindow(moment, api.archive());
+        Optional<String> failure = restores.failureOf(moment);
+        // A bound of size shortens windows at any time.
+        if (isClaimed
+                && (site.archive().keeping().sizeBoundBytes() == 0
+                        || isInWindow(moment, api.archive()))) {
+            demand(moment + " is in its window", failure);
+        }
+    }
+
+    /** Demands a new moment and a new backup, which the cluster owes from now on. */
+    void renew() {
+        promises.moments.add(new Moment(site.any(promises.tables), site.awaitWindows()));
+        if (promises.moments.size() > MOMENTS_MAX) {
+            promises.moments.remove(site.any(promises.moments));
+        }
+        Table table = site.any(promises.tables);
+        api.until("a new backup of " + table.name(), () -> site.backUp(table));
+    }
+}

@@ -1,0 +1,170 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.operations.api.ApiRequest;
+import dev.stator.core.operations.api.RestoreClusterRequest;
+import dev.stator.core.operations.api.RestoreClusterResponse;
+import dev.stator.core.wire.AdminMessage.AdminRequest;
+import dev.stator.core.wire.ClusterRestore;
+import dev.stator.core.wire.ClusterRestore.Entry;
+import dev.stator.core.wire.ClusterRestore.Page;
+import dev.stator.core.wire.ClusterRestore.Query;
+import dev.stator.core.wire.ClusterRestore.State;
+import dev.stator.model.Item;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.recovery.BrokenPromise.Rule;
+import dev.stator.simulator.recovery.Promises.Moment;
+import dev.stator.simulator.recovery.Promises.Saved;
+import dev.stator.simulator.recovery.Promises.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A cluster that has lost every disk. New ones get the requests of {@code restore-cluster}. */
+final class Disaster {
+    private final Site lost;
+    private final long epoch;
+
+    /** All windows have shown this moment. */
+    private final long promisedMillis;
+
+    private final boolean wasCopied;
+
+    /** Ends the cluster, with some writes that no manifest has. */
+    Disaster(Site lost, boolean wasCopied) {
+        this.lost = lost;
+        this.wasCopied = wasCopied;
+        promisedMillis = lost.awaitWindows();
+        epoch = lost.api.archive().epoch().orElseThrow().id();
+        lost.writer.burst(lost.random.nextInt(30));
+        lost.stop();
+    }
+
+    /**
+     * Restores all that the plan calls ready, and returns the new cluster.
+     *
+     * @param isDamaged whether one object is lost or altered. The plan must still list everything
+     */
+    Site restore(boolean isDamaged) {
+        Site site = lost.successor();
+        site.start();
+        Query query = query(site.random.nextLong(), Optional.empty(), Optional.empty());
+        if (wasCopied && ask(site, query, List.of()).error().isPresent()) {
+            site.simulation.happened(RareEvent.HISTORY_ASKED_FOR);
+            query = query(site.random.nextLong(), Optional.of(epoch), Optional.empty());
+        }
+        Page plan = page(site, query, List.of());
+        site.note("plans " + plan);
+        long atMillis = plan.summary().atMillis();
+        if (!isDamaged && atMillis < promisedMillis) {
+            throw new BrokenPromise(
+                    Rule.DURABILITY,
+                    "the windows had %d, but the plan is %s".formatted(promisedMillis, plan));
+        }
+        run(
+                site,
+                query(
+                        query.run(),
+                        Optional.of(plan.summary().old().epoch()),
+                        Optional.of(atMillis)),
+                plan);
+        lost.promises.expire(site.api.nowMillis());
+        for (Table table : lost.promises.tables) {
+            if (isReady(plan, table.name(), isDamaged)) {
+                Map<String, Item> items = site.api.scan(table.name());
+                Restores.judge(new Moment(table, atMillis), items, site.api.nowMillis());
+                site.use(table.name(), items);
+            }
+        }
+        site.promises.restored.putAll(lost.promises.restored);
+        for (Saved backup : lost.promises.backups) {
+            if (isReady(plan, backup.path(), isDamaged)) {
+                ClaimChecker.demand(backup + " is ready", new Restores(site).failureOf(backup));
+                site.promises.backups.add(backup);
+            }
+        }
+        site.simulation.happened(RareEvent.CLUSTER_RESTORED);
+        return site;
+    }
+
+    private Query query(long run, Optional<Long> chosen, Optional<Long> atMillis) {
+        return new Query(
+                run,
+                lost.archive().keeping().place(),
+                Optional.of(lost.archive().cluster().toString()),
+                chosen,
+                atMillis,
+                List.of(),
+                atMillis.isEmpty());
+    }
+
+    private static boolean isReady(Page plan, String name, boolean isDamaged) {
+        Optional<State> state =
+                plan.entries().stream()
+                        .filter(entry -> entry.key().endsWith("/" + name))
+                        .map(Entry::state)
+                        .findFirst();
+        if (state.isEmpty() || (state.get() != State.READY && !isDamaged)) {
+            throw new BrokenPromise(Rule.DURABILITY, "the plan lacks %s: %s".formatted(name, plan));
+        }
+        if (state.get() == State.LEFT_OUT && plan.summary().damage().isEmpty()) {
+            throw new BrokenPromise(
+                    Rule.LOSSES,
+                    "the plan leaves %s out, and names no damage: %s".formatted(name, plan));
+        }
+        return state.get() == State.READY;
+    }
+
+    private static void run(Site site, Query query, Page plan) {
+        List<String> ready = keysOf(plan, State.READY);
+        List<String> next = new ArrayList<>(ready);
+        site.api.until(
+                "the cluster's restore",
+                () -> {
+                    Page page = page(site, query, next);
+                    for (Entry entry : page.entries()) {
+                        if (ready.contains(entry.key())
+                                && !List.of(State.READY, State.RUNNING, State.DONE)
+                                        .contains(entry.state())) {
+                            throw new BrokenPromise(
+                                    Rule.CLAIMS, "it was ready, but is not restored: " + entry);
+                        }
+                    }
+                    next.clear();
+                    next.addAll(keysOf(page, State.READY));
+                    return keysOf(page, State.DONE).containsAll(ready);
+                });
+    }
+
+    private static List<String> keysOf(Page page, State state) {
+        return page.entries().stream()
+                .filter(entry -> entry.state() == state)
+                .map(Entry::key)
+                .toList();
+    }
+
+    private static Page page(Site site, Query query, List<String> begin) {
+        Api.Answer answer = ask(site, query, begin);
+        return (Page)
+                answer.as(RestoreClusterResponse.class)
+                        .orElseThrow(() ->
+                                new BrokenPromise(
+                                        Rule.DURABILITY, "there is no plan: " + answer.error()))
+                        .answer();
+    }
+
+    private static Api.Answer ask(Site site, Query query, List<String> begin) {
+        ApiRequest request =
+                new RestoreClusterRequest(new AdminRequest.RestoreCluster(query, 0, begin));
+        return site.api.await(
+                "a plan",
+                () ->
+                        Optional.of(site.api.ask(request))
+                                .filter(answer ->
+                                        answer.as(RestoreClusterResponse.class)
+                                                .filter(told ->
+                                                        told.answer()
+                                                                instanceof ClusterRestore.Reading)
+                                                .isEmpty()));
+    }
+}

@@ -1,0 +1,150 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.node.ReplicaStatus;
+import dev.stator.core.store.StoreBatch;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.Timing;
+import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.check.Violation;
+import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.cluster.ClusterObserver;
+import dev.stator.simulator.cluster.SimulatedArchive;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.cluster.SimulatedObjectStore;
+import dev.stator.simulator.cluster.UsualConditions;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.storage.archive.objects.ArchiveKey;
+import dev.stator.storage.archive.objects.BlockSeal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The history of a small cluster over days or weeks, with a few {@link Incident}s. Consecutive
+ * seeds begin with one kind after the other.
+ */
+public final class RecoveryHistory {
+    public static final long FIRST_SEED = 3_000_000;
+
+    private static final long SEEDS = 1_000_000;
+    private static final int INCIDENTS = 3;
+    private static final int NODES = 3;
+    private static final int TABLES = 2;
+
+    /** The writes of an outage overflow it. */
+    private static final long SMALL_SPOOL_BYTES = 200_000;
+
+    private final long seed;
+    private final Simulation simulation;
+    private final SplittableRandom random;
+    private final Violations violations;
+    private final List<Incident> begun = new ArrayList<>();
+
+    public RecoveryHistory(long seed, Simulation simulation) {
+        this.seed = seed;
+        this.simulation = simulation;
+        this.random = simulation.split();
+        this.violations = new Violations(simulation);
+    }
+
+    public static boolean has(long seed) {
+        return FIRST_SEED <= seed && seed < FIRST_SEED + SEEDS;
+    }
+
+    /** Returns the incidents that have begun. */
+    public List<Incident> incidents() {
+        return List.copyOf(begun);
+    }
+
+    /** Runs the history to its end or its first violation. */
+    public List<Violation> run(PlantedBug bug, long incidentsMax) {
+        UsualConditions calm = UsualConditions.CALM.withBacklogs();
+        UsualConditions usual =
+                random.nextInt(4) == 0 ? calm.withSplits(TimeUnit.SECONDS.toNanos(5)) : calm;
+        SimulatedCluster.Setup setup =
+                new SimulatedCluster.Setup(NODES, 0, false, 1, Timing.DEFAULT, usual, bug);
+        Site site =
+                new Site(
+                        "first",
+                        new SimulatedCluster(simulation, setup, new Observer()),
+                        drawArchive());
+        List<Incident> kinds = List.of(Incident.values());
+        try {
+            site.start();
+            for (int i = 0; i < TABLES; i++) {
+                site.createTable();
+            }
+            Incidents incidents = new Incidents(site);
+            while (begun.size() < Math.min(INCIDENTS, incidentsMax)) {
+                begun.add(
+                        kinds.get(
+                                begun.isEmpty()
+                                        ? Math.floorMod(seed - FIRST_SEED, kinds.size())
+                                        : random.nextInt(kinds.size())));
+                incidents = incidents.run(begun.getLast());
+            }
+        } catch (BrokenPromise e) {
+            if (violations.isEmpty()) {
+                violations.add(e.rule(), "after %s, %s".formatted(begun, e.getMessage()));
+            }
+        }
+        return violations.found();
+    }
+
+    private SimulatedArchive drawArchive() {
+        byte[] secret = new byte[ArchiveKey.BYTES];
+        random.nextBytes(secret);
+        SimulatedArchive.Keeping usual = SimulatedArchive.Keeping.USUAL;
+        return new SimulatedArchive(
+                new SimulatedObjectStore(simulation),
+                new UUID(random.nextLong(), random.nextLong()),
+                random.nextInt(8) == 0
+                        ? new BlockSeal(List.of(new ArchiveKey(secret)))
+                        : BlockSeal.PLAIN,
+                random.nextBoolean(),
+                1_000 + random.nextLong(2_000),
+                random.nextInt(3) * 500L,
+                random.nextBoolean() ? SMALL_SPOOL_BYTES : Long.MAX_VALUE / 4,
+                random.nextBoolean()
+                        ? usual
+                        : new SimulatedArchive.Keeping(
+                                usual.place(), 0, TimeUnit.DAYS.toMicros(1)));
+    }
+
+    /** Reports failures of the code. Other histories check the replicas. */
+    private final class Observer implements ClusterObserver {
+        @Override
+        public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {}
+
+        @Override
+        public void applied(SimulatedNode node, StoreBatch batch) {}
+
+        @Override
+        public void crashed(SimulatedNode node) {}
+
+        @Override
+        public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
+            if (!reason.equals("dropped")) {
+                violations.add(
+                        "invariants",
+                        "the replica of %s on %s stopped: %s"
+                                .formatted(group, node.name(), reason));
+            }
+        }
+
+        @Override
+        public void failed(SimulatedNode node, Throwable cause) {
+            violations.add(
+                    "invariants", "on node " + node.name() + ": " + Checkers.describe(cause));
+        }
+
+        @Override
+        public void cannotStart(SimulatedNode node, Throwable cause) {
+            failed(node, cause);
+        }
+    }
+}

@@ -1,0 +1,300 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.operations.api.ApiResponse;
+import dev.stator.core.operations.api.BackupRequest;
+import dev.stator.core.operations.api.BackupResponse;
+import dev.stator.core.operations.api.BackupResponse.Status;
+import dev.stator.core.operations.api.CreateBackupResponse;
+import dev.stator.core.operations.api.DeleteTableRequest;
+import dev.stator.core.operations.api.UpdateContinuousBackupsRequest;
+import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.Backup;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.cluster.SimulatedArchive;
+import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedNode;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.recovery.Promises.Saved;
+import dev.stator.simulator.recovery.Promises.Table;
+import dev.stator.simulator.workload.TableCreation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** One cluster, with what its operator and its client do to it. */
+final class Site {
+    private static final List<Integer> PERIODS_DAYS = List.of(1, 7, 35);
+    private static final int PARTITIONS_MAX = 2;
+    private static final int BACKUPS_MAX = 3;
+    private static final long DOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
+    private static final long SYSTEM_BACKUP_MILLIS = TimeUnit.DAYS.toMillis(35);
+
+    final SimulatedCluster cluster;
+    final Simulation simulation;
+    final SplittableRandom random;
+    final Api api;
+    final Promises promises = new Promises();
+    final Writer writer;
+
+    private final String name;
+    private SimulatedArchive archive;
+    private boolean isUp;
+    private int names;
+
+    Site(String name, SimulatedCluster cluster, SimulatedArchive archive) {
+        this.name = name;
+        this.cluster = cluster;
+        this.archive = archive;
+        this.simulation = cluster.simulation();
+        this.random = simulation.split();
+        this.api = new Api(cluster);
+        this.writer = new Writer(simulation, api, promises.tables);
+        cluster.putAtEase();
+        cluster.splitUpTo(PARTITIONS_MAX + 1);
+    }
+
+    SimulatedArchive archive() {
+        return archive;
+    }
+
+    void note(String what) {
+        simulation.note(name + ": " + what);
+    }
+
+    <T> T any(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    String newName(String kind) {
+        return name + "-" + kind + ++names;
+    }
+
+    // ---- Machines
+
+    void start() {
+        note("starts with " + archive.keeping());
+        isUp = true;
+        cluster.addArchive(archive);
+        cluster.nodes().forEach(SimulatedNode::start);
+        api.archive();
+        writer.start();
+    }
+
+    void stop() {
+        note("loses power");
+        isUp = false;
+        writer.stop();
+        cluster.nodes().forEach(node -> node.crash(SimulatedNode.Crash.POWER));
+    }
+
+    void restart() {
+        restart(archive.keeping());
+    }
+
+    void restart(SimulatedArchive.Keeping keeping) {
+        stop();
+        archive = archive.with(keeping);
+        api.pass(Duration.ofSeconds(1));
+        start();
+    }
+
+    /** Kills a node, which starts again within seconds. */
+    void killNode() {
+        SimulatedNode node = any(cluster.nodes());
+        note("node " + node.name() + " is killed");
+        node.crash(any(List.of(SimulatedNode.Crash.values())));
+        simulation.after(
+                random.nextLong(DOWN_NANOS_MAX),
+                () -> {
+                    if (isUp) {
+                        node.start();
+                    }
+                });
+    }
+
+    /** Lets a long time pass at no cost: the processes stand still, and all clocks go on. */
+    static void sleep(Duration time, List<Site> running) {
+        Site first = running.getFirst();
+        running.forEach(site -> site.writer.stop());
+        first.api.pass(Duration.ofMillis(100));
+        first.api.until(
+                "all nodes",
+                () ->
+                        running.stream()
+                                .flatMap(site -> site.cluster.nodes().stream())
+                                .allMatch(SimulatedNode::isRunning));
+        first.note(time.toHours() + " hours pass");
+        running.forEach(site -> site.cluster.nodes().forEach(node -> node.pause(time.toNanos())));
+        first.api.pass(time);
+        running.forEach(site -> site.writer.start());
+        first.api.pass(Duration.ofSeconds(8));
+    }
+
+    /** Returns a cluster with copies of the directories of this one, which must be stopped. */
+    Site copy() {
+        Site copy = new Site(newName("copy"), cluster.copy(), archive);
+        promises.tables.forEach(table ->
+                copy.promises.tables.add(
+                        new Table(table.name(), table.periodDays(), table.writes().copy())));
+        copy.promises.backups.addAll(promises.backups);
+        copy.promises.restored.putAll(promises.restored);
+        return copy;
+    }
+
+    /** Returns an empty cluster with the same settings. */
+    Site successor() {
+        return new Site(
+                newName("new"),
+                cluster.another(),
+                archive.of(new UUID(random.nextLong(), random.nextLong())));
+    }
+
+    // ---- Tables and backups
+
+    void createTable() {
+        String table = newName("table");
+        api.ask(TableCreation.spread(table, 1 + random.nextInt(PARTITIONS_MAX)));
+        api.until(table, () -> api.statusOf(table).equals(Optional.of(TableStatus.ACTIVE)));
+        use(table, Map.of());
+    }
+
+    /**
+     * Enables the point-in-time recovery of a table with these items, and writes to it from now on.
+     */
+    void use(String table, Map<String, Item> items) {
+        int days = any(PERIODS_DAYS);
+        api.get(new UpdateContinuousBackupsRequest(table, days), ApiResponse.class);
+        note("%s has a period of %d days".formatted(table, days));
+        promises.tables.add(new Table(table, days, new WriteLog(items)));
+    }
+
+    void shortenPeriods() {
+        promises.tables.replaceAll(table -> new Table(table.name(), 1, table.writes()));
+        promises.tables.forEach(table ->
+                api.get(new UpdateContinuousBackupsRequest(table.name(), 1), ApiResponse.class));
+    }
+
+    /** Returns whether the backup has become available. */
+    boolean backUp(Table table) {
+        long calledMillis = api.nowMillis();
+        Api.Answer answer = api.ask(new BackupRequest.Create(table.name(), newName("backup")));
+        String arn =
+                answer.as(CreateBackupResponse.class)
+                        .map(created -> created.backup().arn())
+                        .orElse(null);
+        if (arn == null) {
+            return false;
+        }
+        api.until(arn, () -> api.backup(arn).filter(told -> told.backup().isCreating()).isEmpty());
+        if (api.backup(arn).filter(told -> told.status() == Status.AVAILABLE).isEmpty()) {
+            return false;
+        }
+        note("has created " + arn);
+        promises.backups.add(
+                new Saved(arn, table.writes(), calledMillis, api.nowMillis(), Long.MAX_VALUE));
+        if (promises.backups.size() > BACKUPS_MAX) {
+            delete(any(promises.backups));
+        }
+        return true;
+    }
+
+    /** A system backup refuses that, and stays. */
+    void delete(Saved backup) {
+        Api.Answer answer = api.ask(new BackupRequest.Delete(backup.arn()));
+        if (answer.response().isPresent() || answer.is(ApiError.BackupNotFound.class)) {
+            note("has deleted " + backup);
+            promises.backups.remove(backup);
+        }
+    }
+
+    void delete(Table table) {
+        note("deletes " + table.name());
+        promises.tables.remove(table);
+        api.ask(new DeleteTableRequest(table.name()));
+    }
+
+    /**
+     * Waits for the system backup of a deleted table. It has all writes, unless it says that it is
+     * short.
+     */
+    void awaitSystemBackup(Table table, long deletedMillis) {
+        BackupResponse told =
+                api.await(
+                        "the system backup of " + table.name(),
+                        () ->
+                                api.backups().stream()
+                                        .filter(each ->
+                                                each.backup().type() == Backup.Type.SYSTEM
+                                                        && each.status() == Status.AVAILABLE
+                                                        && each.backup()
+                                                                .table()
+                                                                .name()
+                                                                .equals(table.name()))
+                                        .findFirst());
+        boolean isShort = told.backup().isShort();
+        note("has " + told.arn() + (isShort ? ", which is short" : ""));
+        long fromMillis =
+                isShort
+                        ? TimeUnit.MICROSECONDS.toMillis(
+                                told.backup().moment().orElseThrow().atMicros())
+                        : api.nowMillis();
+        promises.backups.add(
+                new Saved(
+                        told.arn(),
+                        table.writes(),
+                        fromMillis,
+                        api.nowMillis(),
+                        deletedMillis + SYSTEM_BACKUP_MILLIS));
+    }
+
+    /** Returns the window that operators are shown. */
+    static Optional<ArchiveStatus.Window> windowOf(Table table, ArchiveListing listing) {
+        return listing.tables().stream()
+                .filter(each -> each.name().equals(table.name()))
+                .findFirst()
+                .flatMap(ArchiveListing.Table::window);
+    }
+
+    /** Waits until all windows have a common moment after this call, and returns it. */
+    long awaitWindows() {
+        List<Long> candidates = new ArrayList<>();
+        return api.await(
+                "the windows to reach the present",
+                () -> {
+                    candidates.add(api.nowMillis());
+                    ArchiveListing listing = api.archive();
+                    List<ArchiveListing.Table> wanted =
+                            listing.tables().stream()
+                                    .filter(each ->
+                                            each.name().isEmpty()
+                                                    || promises.tables.stream()
+                                                            .anyMatch(table ->
+                                                                    table.name()
+                                                                            .equals(each.name())))
+                                    .toList();
+                    return candidates.stream()
+                            .filter(millis ->
+                                    wanted.size() > promises.tables.size()
+                                            && wanted.stream()
+                                                    .allMatch(each ->
+                                                            each.window()
+                                                                    .filter(window ->
+                                                                            has(window, millis))
+                                                                    .isPresent()))
+                            .findFirst();
+                });
+    }
+
+    /** A millisecond of the API stands for its last microsecond. */
+    static boolean has(ArchiveStatus.Window window, long millis) {
+        return window.contains(TimeUnit.MILLISECONDS.toMicros(millis + 1) - 1);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.stator.simulator.recovery;
+
+import dev.stator.core.operations.api.DeleteItemRequest;
+import dev.stator.core.operations.api.ExpressionAttributes;
+import dev.stator.core.operations.api.PutItemRequest;
+import dev.stator.core.operations.api.ReturnConsumedCapacity;
+import dev.stator.core.operations.api.ReturnItemCollectionMetrics;
+import dev.stator.core.operations.api.ReturnValue;
+import dev.stator.core.operations.api.WriteCondition;
+import dev.stator.core.operations.api.WriteReturns;
+import dev.stator.model.AttributeValue;
+import dev.stator.model.AttributesBuilder;
+import dev.stator.model.Item;
+import dev.stator.model.history.ItemForm;
+import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.recovery.Promises.Table;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Puts and deletes items while all else happens, and notes each call in its table's log. */
+final class Writer {
+    private static final int KEYS = 40;
+    private static final int VALUE_BYTES_MAX = 600;
+    private static final int DELETE_ONE_IN = 4;
+    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final WriteReturns NOTHING =
+            new WriteReturns(
+                    ReturnValue.NONE,
+                    ReturnConsumedCapacity.NONE,
+                    ReturnItemCollectionMetrics.NONE);
+
+    private final Simulation simulation;
+    private final SplittableRandom random;
+    private final Api api;
+    private final List<Table> tables;
+    private long written;
+
+    /** Rises with each start and stop, and so ends the writes that were planned before. */
+    private long run;
+
+    /**
+     * @param tables a live list
+     */
+    Writer(Simulation simulation, Api api, List<Table> tables) {
+        this.simulation = simulation;
+        this.random = simulation.split();
+        this.api = api;
+        this.tables = tables;
+    }
+
+    void start() {
+        plan(++run);
+    }
+
+    void stop() {
+        run++;
+    }
+
+    private void plan(long own) {
+        simulation.after(
+                random.nextLong(PAUSE_NANOS_MAX),
+                () -> {
+                    if (own == run) {
+                        if (!tables.isEmpty()) {
+                            write(tables.get(random.nextInt(tables.size())));
+                        }
+                        plan(own);
+                    }
+                });
+    }
+
+    /** Writes so often to each table, a hundred times a second. */
+    void burst(int writes) {
+        for (int i = 0; i < writes; i++) {
+            tables.forEach(this::write);
+            api.pass(Duration.ofMillis(10));
+        }
+    }
+
+    private void write(Table table) {
+        String key = "item" + random.nextInt(KEYS);
+        AttributesBuilder attributes = new AttributesBuilder();
+        attributes.put(ItemForm.PARTITION_KEY, new AttributeValue.S(key));
+        boolean puts = random.nextInt(DELETE_ONE_IN) > 0;
+        if (puts) {
+            byte[] value = new byte[1 + random.nextInt(VALUE_BYTES_MAX)];
+            random.nextBytes(value);
+            attributes.put(ItemForm.WRITE, ItemForm.number(++written));
+            attributes.put(ItemForm.VALUE, new AttributeValue.S(HexFormat.of().formatHex(value)));
+        }
+        Item item = attributes.toItem();
+        WriteLog.Write write =
+                table.writes().called(key, Optional.of(item).filter(_ -> puts), api.nowMillis());
+        api.send(
+                puts
+                        ? new PutItemRequest(
+                                table.name(),
+                                item,
+                                WriteCondition.NONE,
+                                ExpressionAttributes.NONE,
+                                NOTHING)
+                        : new DeleteItemRequest(
+                                table.name(),
+                                item,
+                                WriteCondition.NONE,
+                                ExpressionAttributes.NONE,
+                                NOTHING),
+                answer -> {
+                    if (answer.response().isPresent()) {
+                        write.acknowledged(api.nowMillis());
+                    } else if (!answer.isUnknown()) {
+                        table.writes().refused(key, write);
+                    }
+                });
+    }
+}
