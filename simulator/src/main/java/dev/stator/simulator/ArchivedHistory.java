@@ -151,7 +151,7 @@ final class ArchivedHistory {
             case HOLE -> mayHaveGaps();
             case LATE_WRITE -> wasAClockWrong();
             case OBJECT_MISSING, OBJECT_ALTERED -> faults.hasDamaged();
-            case COPIES_DIFFER, CONTRADICTED, TOO_LARGE, STORE_UNFIT -> false;
+            case COPIES_DIFFER, CONTRADICTED, TOO_LARGE, COPY, STORE_UNFIT -> false;
         };
     }
 

@@ -25,6 +25,7 @@ final class ArchiveListingCodec {
                             Finding.Kind.CONTRADICTED,
                             Finding.Kind.TOO_LARGE,
                             Finding.Kind.LATE_WRITE,
+                            Finding.Kind.COPY,
                             Finding.Kind.STORE_UNFIT));
 
     private ArchiveListingCodec() {}

@@ -234,7 +234,9 @@ public record ArchiveStatus(
             /** The object store does not do what the archive relies on. No manifest holds this. */
             STORE_UNFIT,
             /** A leader has stamped a write with a time that was settled already. */
-            LATE_WRITE
+            LATE_WRITE,
+            /** A copy of the cluster has an epoch in the same folder. It is never open. */
+            COPY
         }
     }
 

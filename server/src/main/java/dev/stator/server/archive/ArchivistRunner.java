@@ -127,6 +127,14 @@ final class ArchivistRunner implements AutoCloseable {
             LOG.warn("the archivist works again");
         }
         lastError = told.lastError();
+        // The findings that an epoch opens with were logged by earlier tenures.
+        status.filter(before -> before.state() == ArchiveStatus.State.OPEN)
+                .ifPresent(before ->
+                        told.findings().stream()
+                                .filter(each ->
+                                        each.kind() == ArchiveStatus.Finding.Kind.COPY
+                                                && !before.findings().contains(each))
+                                .forEach(each -> LOG.warn("{}", each.detail())));
         status = Optional.of(told);
     }
 

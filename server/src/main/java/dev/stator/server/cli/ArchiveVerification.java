@@ -37,6 +37,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +85,8 @@ final class ArchiveVerification {
                     .build();
     private final OptionSpec cluster =
             text("--cluster", "ID", "The cluster, if the archive has several.").build();
+    private final OptionSpec epoch =
+            text("--epoch", "ID", "The cluster's history, if it has several.").build();
     private final OptionSpec backup =
             text("--backup", "BACKUP", "Read only the backups with this ARN or name, item by item.")
                     .build();
@@ -101,7 +104,7 @@ final class ArchiveVerification {
 
     private List<OptionSpec> options() {
         return Stream.concat(
-                        Stream.of(place, endpoint, keyFile, cluster, backup),
+                        Stream.of(place, endpoint, keyFile, cluster, epoch, backup),
                         access.options().stream())
                 .toList();
     }
@@ -112,6 +115,14 @@ final class ArchiveVerification {
 
     boolean isAsked() {
         return options().stream().anyMatch(option -> option.getValue() != null);
+    }
+
+    private Optional<Long> chosenEpoch() {
+        String digits = epoch.getValue();
+        if (digits != null && !digits.matches("[0-9a-f]{16}")) {
+            throw new ConfigException("--epoch must have 16 hexadecimal digits");
+        }
+        return Optional.ofNullable(digits).map(HexFormat::fromHexDigitsToLong);
     }
 
     ExitCode run(VerifyState.Choice choice) {
@@ -133,8 +144,7 @@ final class ArchiveVerification {
         Place.Opener places = new OldPlaces(settings, settings.readKeys());
         try {
             Place opened = places.open(name);
-            OldEpoch old =
-                    opened.find(Optional.ofNullable(cluster.getValue()), Optional.empty(), "");
+            OldEpoch old = opened.find(Optional.ofNullable(cluster.getValue()), chosenEpoch(), "");
             String wanted = backup.getValue();
             List<Path> checked =
                     location instanceof ArchiveLocation.Directory(Path path)

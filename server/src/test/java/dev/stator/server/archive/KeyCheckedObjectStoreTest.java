@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.manifest.Sharing;
 import dev.stator.storage.archive.objects.ArchiveKey;
 import dev.stator.storage.archive.objects.BlockSeal;
 import dev.stator.storage.archive.objects.MemoryObjectStore;
@@ -31,7 +32,9 @@ class KeyCheckedObjectStoreTest {
     private void publish(long epoch, BlockSeal seal) throws IOException {
         Manifest.Head head = new Manifest.Head(1, 1, 1, 0, 0, 0);
         new Manifests(new Epoch(store, seal, "c", epoch))
-                .publish(new Manifest(head, List.of(), List.of(), List.of(), List.of()));
+                .publish(
+                        new Manifest(
+                                head, List.of(), List.of(), List.of(), List.of(), Sharing.NONE));
     }
 
     private boolean upload(String cluster, BlockSeal seal) throws IOException {

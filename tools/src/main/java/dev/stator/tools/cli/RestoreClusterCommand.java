@@ -57,7 +57,7 @@ final class RestoreClusterCommand implements Callable<Integer> {
             text(
                             "--epoch",
                             "ID",
-                            "The old cluster's history, if it has several. Default: the one written last.")
+                            "The old cluster's history, if it has several. Default: the last, unless two were written at the same time.")
                     .build();
     private final OptionSpec dryRun = flag("--dry-run", "Print the plan, and change nothing.");
     private final OptionSpec acceptLoss =

@@ -16,6 +16,9 @@ final class ArchiveHealth {
     /** For so long a new epoch is named in the healthy line. */
     private static final Duration EPOCH_IS_NEWS = Duration.ofDays(1);
 
+    /** The finding is repeated daily while the copy writes, and an idle copy writes hourly. */
+    private static final Duration COPY_IS_NEWS = Duration.ofHours(26);
+
     private final Json archive;
 
     ArchiveHealth(String answer) {
@@ -77,17 +80,34 @@ final class ArchiveHealth {
             summary += "; the archive is not read yet";
         }
         summary += new LossTable(archive).summary();
+        summary += copy();
         if (text(archive, "EpochCause").isEmpty()) {
             return summary;
         }
         Instant began = Instant.parse(text(archive, "EpochBegan"));
         return began.plus(EPOCH_IS_NEWS).isBefore(Instant.parse(text(archive, "Now")))
                 ? summary
-                : summary + "; the archive began a new epoch at " + began;
+                : summary
+                        + "; the archive began a new epoch at "
+                        + began
+                        + ", and left the one before: "
+                        + text(archive, "EpochCause");
     }
 
     boolean isMissing() {
         return text(archive, "State").equals("NONE");
+    }
+
+    private String copy() {
+        return archive.member("Findings").list().reversed().stream()
+                .filter(finding -> text(finding, "Kind").equals("COPY"))
+                .filter(finding ->
+                        Instant.parse(text(finding, "Found"))
+                                .plus(COPY_IS_NEWS)
+                                .isAfter(Instant.parse(text(archive, "Now"))))
+                .findFirst()
+                .map(finding -> "; " + text(finding, "Detail"))
+                .orElse("");
     }
 
     private String lag() {

@@ -82,6 +82,13 @@ public record ArchivistOptions(
                 slackMicros);
     }
 
+    /**
+     * Only the default archive has a bound, and a copy of the data directory has its own of that.
+     */
+    boolean isShared() {
+        return sizeBoundBytes == 0 || sizeBoundBytes == Long.MAX_VALUE;
+    }
+
     long bufferBytes() {
         return Math.min(BUFFER_BYTES_MAX, memoryBytes / 4);
     }

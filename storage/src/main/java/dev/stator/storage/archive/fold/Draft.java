@@ -41,6 +41,7 @@ final class Draft {
     private final NavigableMap<TableId, DraftTable> tables = new TreeMap<>();
     private final Findings findings;
     private final RetentionClock retention;
+    private final Holds holds;
 
     /** See {@link DamagedParts}. It is that of the last manifest. */
     private final Set<Layer.Id> quarantined = new HashSet<>();
@@ -73,6 +74,7 @@ final class Draft {
         manifest.tables().forEach(table -> tables.put(table.id(), new DraftTable(table)));
         findings = new Findings(manifest.findings());
         retention = new RetentionClock(manifest.head().retentionMicros());
+        holds = new Holds(manifest, options.isShared());
     }
 
     /** Returns the wall clock at the beginning of the step. */
@@ -95,7 +97,9 @@ final class Draft {
      */
     void tick(long micros, long passedMicros) {
         nowMicros = micros;
+        long before = retention.micros();
         retention.tick(micros, passedMicros);
+        holds.tick(passedMicros, before == 0 ? 0 : retention.micros() - before);
         if (fullMergeMicros == 0 || fullMergeMicros > micros) {
             fullMergeMicros = micros;
         }
@@ -109,6 +113,10 @@ final class Draft {
     void raise(int inForce) {
         isChanged |= inForce > level;
         level = Math.max(level, inForce);
+    }
+
+    Holds holds() {
+        return holds;
     }
 
     long number() {
@@ -131,7 +139,7 @@ final class Draft {
         finishedMicros = nowMicros;
 
         for (DraftTable table : List.copyOf(tables.values())) {
-            if (!table.hasExpired(retentionMicros(), options.slackMicros())) {
+            if (!table.hasExpired(retentionMicros(), slackMicros(table))) {
                 table.settleIfLast();
             } else if (table.isPinned()) {
                 table.keepPinsOnly();
@@ -139,7 +147,7 @@ final class Draft {
                 tables.remove(table.id());
             }
         }
-        tables.values().forEach(table -> table.age(retentionMicros(), options.slackMicros()));
+        tables.values().forEach(table -> table.age(retentionMicros(), slackMicros(table)));
         quarantined.clear();
         tables.values().forEach(table -> quarantined.addAll(DamagedParts.review(table, level)));
         findings.closeIf(this::isOver);
@@ -156,7 +164,14 @@ final class Draft {
                 folded,
                 layers,
                 histories(),
-                findings.all());
+                findings.all(),
+                holds.toSharing());
+    }
+
+    /** Returns how much more than its own period is kept of a table. */
+    private long slackMicros(DraftTable table) {
+        return options.slackMicros()
+                + Math.max(0, holds.periodMicros(table.id()) - table.periodMicros());
     }
 
     // ---- Tables
@@ -197,8 +212,9 @@ final class Draft {
 
     void follow(ArchiveAssignment assignment) {
         raise(assignment.level());
+        isChanged |= holds.follow(assignment, retentionMicros());
         Map<TableId, List<Long>> pins = new HashMap<>();
-        for (Pin pin : assignment.pins()) {
+        for (Pin pin : holds.pins()) {
             pins.computeIfAbsent(pin.table(), _ -> new ArrayList<>()).add(pin.micros());
         }
         Set<TableId> named = new HashSet<>();

@@ -79,6 +79,10 @@ final class DraftTable {
         return id;
     }
 
+    long periodMicros() {
+        return periodMicros;
+    }
+
     boolean hasEnded() {
         return endedMicros != 0;
     }

@@ -108,7 +108,9 @@ final class Fold {
 
     private void done(LogObjectName name) {
         logs.done(name);
-        trash.add(name.toString());
+        if (!logs.isShared(name)) {
+            trash.add(name.toString());
+        }
         draft.changed();
     }
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ final class LogObjects {
     /** What nodes had vouched for before the epoch knew them. Another epoch may have deleted it. */
     private final Map<NodeId, List<Uploaded>> inherited = new HashMap<>();
 
+    private BooleanSupplier mayOthersFold = () -> false;
     private NodeId lastNode = new NodeId(0, 0);
 
     /** The nodes whose last object that was read is missing or altered. */
@@ -95,6 +97,20 @@ final class LogObjects {
 
     boolean isFolded(LogObjectName name) {
         return name.sequence() <= sequenceOf(name.node(), name.run());
+    }
+
+    void shareWhile(BooleanSupplier condition) {
+        mayOthersFold = condition;
+    }
+
+    /**
+     * Returns whether another epoch may still need an object. A node's present run began after its
+     * directory was copied, and both clusters vouch for the earlier ones.
+     */
+    boolean isShared(LogObjectName name) {
+        List<Uploaded> runs = vouched.getOrDefault(name.node(), List.of());
+        return (runs.isEmpty() || runs.getLast().run() != name.run())
+                && mayOthersFold.getAsBoolean();
     }
 
     boolean areFolded(List<Vouched> nodes) {

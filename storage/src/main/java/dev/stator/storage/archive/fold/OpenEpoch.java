@@ -42,9 +42,11 @@ final class OpenEpoch {
     private final Fold fold;
     private final Merges merges;
     private final ObjectCheck check;
+    private final EpochWatch watch;
     private final Sweep sweep;
     private final WantedBases wanted;
     private final Attempts publishing = new Attempts();
+    private final Attempts surveying = new Attempts();
     private final Map<Task, Attempts> attempts = new TreeMap<>();
 
     private Published published;
@@ -62,11 +64,13 @@ final class OpenEpoch {
         manifests = new Manifests(epoch);
         published = new Published(latest, Map.of());
         logs = new LogObjects(epoch.cluster(), latest.folded());
+        watch = new EpochWatch(epoch, draft);
+        logs.shareWhile(() -> options.isShared() && watch.mayFold());
         trash = new Trash(epoch, draft);
         fold = new Fold(epoch, options, draft, logs, trash);
         check = new ObjectCheck(epoch, draft, options.checkPeriodMicros());
         merges = new Merges(epoch, options, draft, trash, check);
-        sweep = new Sweep(epoch, draft, logs, trash, merges::writes);
+        sweep = new Sweep(watch, draft, logs, trash, merges::writes);
         wanted = new WantedBases(draft, logs, options.holeWaitMicros());
         if (latest.head().number() != draft.number()) {
             // The damaged successor of that manifest may have had layers deleted.
@@ -91,7 +95,9 @@ final class OpenEpoch {
             return false;
         }
 
-        if (!assignment.equals(followed)) {
+        boolean haveHoldsChanged =
+                surveying.run(() -> watch.survey(published.summary().number() == 0), nowMicros);
+        if (haveHoldsChanged || !assignment.equals(followed)) {
             followed = assignment;
             draft.follow(assignment);
             logs.vouch(assignment.vouched());
@@ -158,7 +164,7 @@ final class OpenEpoch {
 
     ArchiveStatus status(Claim claim) {
         String error =
-                Stream.concat(Stream.of(publishing), attempts.values().stream())
+                Stream.concat(Stream.of(publishing, surveying), attempts.values().stream())
                         .map(Attempts::error)
                         .filter(text -> !text.isEmpty())
                         .findFirst()

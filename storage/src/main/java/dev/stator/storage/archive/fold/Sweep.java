@@ -1,10 +1,14 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.manifest.Sharing;
+import dev.stator.storage.archive.manifest.Sharing.Seen;
+import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.WrongKeyException;
@@ -15,7 +19,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -27,9 +30,9 @@ import java.util.regex.Pattern;
  *
  * <ul>
  *   <li>old manifests, and layers that no manifest will name;
- *   <li>epochs whose last manifest is older than the longest window and has no pin;
- *   <li>log objects that are folded;
- *   <li>log objects for which no node has vouched in days, unless another epoch may need them.
+ *   <li>epochs that have been silent for longer than any window, and name no pin;
+ *   <li>log objects that are folded, unless another epoch may still fold them;
+ *   <li>log objects for which no node has vouched in a week, unless another epoch may need them.
  * </ul>
  */
 final class Sweep {
@@ -38,9 +41,9 @@ final class Sweep {
 
     private static final long PERIOD_MICROS = TimeUnit.DAYS.toMicros(1);
     private static final long EPOCH_KEPT_MICROS = TimeUnit.DAYS.toMicros(36);
-    private static final long STRAY_KEPT_MICROS = TimeUnit.DAYS.toMicros(3);
+
     private static final int STRAYS_MAX = 10_000;
-    private static final Pattern EPOCH = Pattern.compile("([0-9a-f]{16})/.*");
+
     private static final Pattern PART =
             Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/[0-9a-f]{8}(\\.copy)?");
 
@@ -53,6 +56,7 @@ final class Sweep {
     }
 
     private final Epoch epoch;
+    private final EpochWatch watch;
     private final Draft draft;
     private final LogObjects logs;
     private final Trash trash;
@@ -63,7 +67,9 @@ final class Sweep {
 
     private String after = "";
     private long beganMicros;
-    private boolean hasOtherEpoch;
+
+    /** The other epochs that this sweep has not judged yet. */
+    private final Deque<Long> epochs = new ArrayDeque<>();
 
     /**
      * When each log object without a voucher was first seen: by the last sweep, and by this one.
@@ -72,16 +78,14 @@ final class Sweep {
 
     private Map<String, Long> straysSeen = new HashMap<>();
 
-    /** The last manifest of each other epoch at the last sweep, so a clock that jumps ends none. */
-    private final Map<Long, Long> lastManifests = new HashMap<>();
-
     Sweep(
-            Epoch epoch,
+            EpochWatch watch,
             Draft draft,
             LogObjects logs,
             Trash trash,
             Predicate<Layer.Id> isBeingWritten) {
-        this.epoch = epoch;
+        this.epoch = watch.own();
+        this.watch = watch;
         this.draft = draft;
         this.logs = logs;
         this.trash = trash;
@@ -93,6 +97,7 @@ final class Sweep {
         if (!trash.hasRoom()) {
             return false;
         }
+        Invariants.check(!draft.isChanged(), "a sweep judges by a published manifest");
         boolean isStageDone =
                 switch (stages.element()) {
                     case MANIFESTS -> sweepManifests();
@@ -114,7 +119,7 @@ final class Sweep {
             return false;
         }
         beganMicros = draft.nowMicros();
-        hasOtherEpoch = false;
+        draft.holds().others().forEach(other -> epochs.add(other.epoch()));
         strays = straysSeen;
         straysSeen = new HashMap<>();
         return true;
@@ -156,45 +161,47 @@ final class Sweep {
                 && !isBeingWritten.test(id);
     }
 
-    /** Looks at the next folder of the cluster, and returns whether there is none. */
+    /** Judges the next of the other epochs, and returns whether there is none. */
     private boolean sweepEpoch() throws IOException {
-        String cluster = epoch.cluster() + "/";
-        List<ObjectStore.Listed> next = epoch.store().list(cluster, after, 1);
-        if (next.isEmpty()) {
+        if (epochs.isEmpty()) {
             return true;
         }
-        String rest = next.getFirst().name().substring(cluster.length());
-        Matcher folder = EPOCH.matcher(rest);
-        if (folder.matches() && !folder.group(1).equals(Epoch.digits(epoch.number()))) {
-            Epoch other =
-                    new Epoch(
-                            epoch.store(),
-                            epoch.seal(),
-                            epoch.cluster(),
-                            HexFormat.fromHexDigitsToLong(folder.group(1)));
-            if (hasExpired(other)) {
-                trash.addAll(other.prefix(), 0);
-            } else {
-                hasOtherEpoch = true;
-            }
+        Sharing own = draft.holds().toSharing();
+        Seen other = own.seen(epochs.element()).orElse(null);
+        if (other != null
+                && own.named().noneMatch(need -> need.epoch() == other.epoch() && need.isPin())
+                && hasExpired(other)) {
+            Invariants.check(other.epoch() != epoch.number(), "the present epoch stays");
+            trash.addAll(watch.epoch(other.epoch()).prefix(), 0);
         }
-        int slash = rest.indexOf('/');
-        // The tilde sorts behind every character of a name.
-        after = cluster + (slash < 0 ? rest : rest.substring(0, slash) + "/~");
+        epochs.remove();
         return false;
     }
 
-    /** An epoch whose manifest cannot be read is left to the operator. */
-    private boolean hasExpired(Epoch other) throws IOException {
+    /**
+     * An epoch whose manifest cannot be read is left to the operator. One that names a pin of
+     * another epoch stays too, since that keeps the pin.
+     */
+    private boolean hasExpired(Seen other) throws IOException {
+        if (watch.silentMicros(other) <= EPOCH_KEPT_MICROS) {
+            return false;
+        }
         try {
-            Manifest last = new Manifests(other).latestAbove(0).orElse(null);
-            if (last == null) {
+            Manifest last = new Manifests(watch.epoch(other.epoch())).latestAbove(0).orElse(null);
+            if (last == null
+                    || last.head().number() != other.number()
+                    || last.sharing().named().anyMatch(Sharing.Need::isPin)
+                    || last.tables().stream().anyMatch(table -> !table.pins().isEmpty())) {
                 return false;
             }
-            Long before = lastManifests.put(other.number(), last.head().number());
-            return Objects.equals(before, last.head().number())
-                    && draft.nowMicros() - last.head().publishedMicros() > EPOCH_KEPT_MICROS
-                    && last.tables().stream().allMatch(table -> table.pins().isEmpty());
+            for (TableHistory table : last.tables()) {
+                Invariants.check(
+                        table.retention().periodMicros() < watch.silentMicros(other),
+                        "the windows of a deleted epoch have passed",
+                        table.retention(),
+                        other);
+            }
+            return true;
         } catch (DamagedObjectException | WrongKeyException _) {
             return false;
         }
@@ -202,16 +209,28 @@ final class Sweep {
 
     private boolean isUnneededLog(String name) {
         LogObjectName log = LogObjectName.parse(name).orElse(null);
-        if (log == null || logs.isFolded(log)) {
-            return log != null;
-        }
-        if (hasOtherEpoch || log.sequence() <= logs.vouchedOf(log)) {
+        if (log == null || (logs.isFolded(log) ? logs.isShared(log) : !isOldStray(log))) {
             return false;
         }
-        long seenMicros = strays.getOrDefault(name, draft.nowMicros());
-        if (straysSeen.size() < STRAYS_MAX) {
-            straysSeen.put(name, seenMicros);
+        Invariants.check(
+                logs.isFolded(log) || log.sequence() > logs.vouchedOf(log),
+                "a vouched log object stays until it is folded",
+                log,
+                logs.vouchedOf(log));
+        return true;
+    }
+
+    private boolean isOldStray(LogObjectName log) {
+        if (!watch.isSurveyed()
+                || !draft.holds().others().isEmpty()
+                || log.sequence() <= logs.vouchedOf(log)) {
+            return false;
         }
-        return draft.nowMicros() - seenMicros >= STRAY_KEPT_MICROS;
+        long runMicros = draft.holds().runMicros();
+        long seenMicros = strays.getOrDefault(log.toString(), runMicros);
+        if (straysSeen.size() < STRAYS_MAX) {
+            straysSeen.put(log.toString(), seenMicros);
+        }
+        return runMicros - seenMicros > Holds.HELD_MICROS;
     }
 }

@@ -18,14 +18,21 @@ public record Manifest(
         List<Folded> folded,
         List<Layer> layers,
         List<TableHistory> tables,
-        List<Finding> findings) {
+        List<Finding> findings,
+        Sharing sharing) {
 
     /** The highest version of the format. */
     public static final int VERSION = 2;
 
     /** Stands for the manifest of an epoch that has none. */
     public static final Manifest NONE =
-            new Manifest(new Head(1, 0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of());
+            new Manifest(
+                    new Head(1, 0, 0, 0, 0, 0),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    Sharing.NONE);
 
     public Manifest {
         folded = List.copyOf(folded);

@@ -13,6 +13,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Damage;
 import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.manifest.Sharing.Order;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,11 @@ final class ManifestCodec {
                     Kind.OBJECT_ALTERED,
                     Kind.CONTRADICTED,
                     Kind.TOO_LARGE,
-                    Kind.LATE_WRITE);
+                    Kind.LATE_WRITE,
+                    Kind.COPY);
+
+    private static final List<Order> ORDERS =
+            List.of(Order.EARLIER, Order.UNKNOWN, Order.CONCURRENT);
 
     private final int version;
 
@@ -63,6 +68,9 @@ final class ManifestCodec {
         list(out, manifest.layers(), layer -> write(out, layer));
         list(out, manifest.tables(), table -> write(out, table));
         list(out, manifest.findings(), finding -> write(out, finding));
+        if (version >= 2) {
+            write(out, manifest.sharing());
+        }
         return out.toByteArray();
     }
 
@@ -80,7 +88,8 @@ final class ManifestCodec {
                         list(in, () -> folded(in)),
                         list(in, () -> layer(in)),
                         list(in, () -> table(in)),
-                        list(in, () -> finding(in)));
+                        list(in, () -> finding(in)),
+                        version >= 2 ? sharing(in) : Sharing.NONE);
         in.expectEnd();
         return manifest;
     }
@@ -310,17 +319,70 @@ final class ManifestCodec {
     }
 
     private static Finding finding(BinaryReader in) {
-        int code = in.readVarint32();
-        if (code < 0 || code >= KINDS.size()) {
-            throw new MalformedEncodingException("an unknown kind of finding: " + code);
-        }
         return new Finding(
-                KINDS.get(code),
+                coded(in, KINDS, "kind of finding"),
                 in.readVarint(),
                 in.readBoolean() ? Optional.of(group(in)) : Optional.empty(),
                 in.readVarint(),
                 in.readString(),
                 in.readBoolean());
+    }
+
+    private static void write(BinaryWriter out, Sharing sharing) {
+        numbers(out, sharing.runMicros(), sharing.gainedMicros());
+        list(out, sharing.needs(), need -> write(out, need));
+        list(
+                out,
+                sharing.holds(),
+                hold -> {
+                    write(out, hold.need());
+                    out.writeVarint(hold.untilMicros());
+                });
+        list(
+                out,
+                sharing.others(),
+                seen ->
+                        numbers(
+                                out,
+                                seen.epoch(),
+                                seen.number(),
+                                seen.sinceMicros(),
+                                ORDERS.indexOf(seen.order())));
+    }
+
+    private static Sharing sharing(BinaryReader in) {
+        return new Sharing(
+                in.readVarint(),
+                in.readVarint(),
+                list(in, () -> need(in)),
+                list(in, () -> new Sharing.Hold(need(in), in.readVarint())),
+                list(
+                        in,
+                        () ->
+                                new Sharing.Seen(
+                                        in.readVarint(),
+                                        in.readVarint(),
+                                        in.readVarint(),
+                                        coded(in, ORDERS, "order of epochs"))));
+    }
+
+    private static void write(BinaryWriter out, Sharing.Need need) {
+        numbers(out, need.epoch(), need.table().value());
+        out.writeBoolean(need.isPin());
+        out.writeVarint(need.micros());
+    }
+
+    private static Sharing.Need need(BinaryReader in) {
+        return new Sharing.Need(
+                in.readVarint(), new TableId(in.readVarint()), in.readBoolean(), in.readVarint());
+    }
+
+    private static <T> T coded(BinaryReader in, List<T> values, String what) {
+        int code = in.readVarint32();
+        if (code < 0 || code >= values.size()) {
+            throw new MalformedEncodingException("an unknown " + what + ": " + code);
+        }
+        return values.get(code);
     }
 
     private static void write(BinaryWriter out, KeyRange range) {

@@ -3,6 +3,7 @@ package dev.stator.storage.archive.old;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Folders;
 import dev.stator.storage.archive.manifest.Manifest;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.manifest.TableHistory;
@@ -12,15 +13,14 @@ import dev.stator.storage.archive.objects.MissingObjectException;
 import dev.stator.storage.archive.objects.ObjectNames;
 import dev.stator.storage.archive.objects.ObjectStore;
 import dev.stator.storage.archive.objects.WrongKeyException;
+import dev.stator.storage.archive.old.Histories.History;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -29,13 +29,9 @@ import java.util.stream.Collectors;
  * @param name as operators write it
  */
 public record Place(String name, ObjectStore store, BlockSeal seal) {
-    /** How many folders and files are looked at on one level. */
-    private static final int FOLDERS_MAX = 1_000;
 
     /** How many clusters an error names. */
     private static final int NAMED_MAX = 20;
-
-    private static final Pattern EPOCH = Pattern.compile("[0-7][0-9a-f]{15}");
 
     /** Opens places by their names. */
     public interface Opener {
@@ -63,7 +59,7 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
      * Finds the epoch that is meant.
      *
      * @param cluster empty for the only one besides {@code own}
-     * @param epoch empty for the one that was written last
+     * @param epoch empty for the last of a succession
      * @throws IOException also if there is none, or the choice is not clear
      */
     public OldEpoch find(Optional<String> cluster, Optional<Long> epoch, String own)
@@ -74,23 +70,28 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
             throw new IOException(
                     name + " has no archive of a cluster " + chosen + others(clusters(own)));
         }
-        Latest found =
+        List<History> histories =
                 epochs.stream()
-                        .filter(each -> epoch.isEmpty() || epoch.get() == each.epoch().number())
-                        .max(Comparator.comparingLong(Latest::publishedMicros))
-                        .orElseThrow(() ->
-                                new IOException(
-                                        "the cluster %s has no such epoch, but only %s"
-                                                .formatted(
-                                                        chosen,
-                                                        epochs.stream()
-                                                                .map(each ->
-                                                                        Epoch.digits(
-                                                                                each.epoch()
-                                                                                        .number()))
-                                                                .collect(
-                                                                        Collectors.joining(
-                                                                                ", ")))));
+                        .flatMap(each ->
+                                each.manifest().stream()
+                                        .map(manifest ->
+                                                new History(each.epoch().number(), manifest)))
+                        .toList();
+        if (epoch.isEmpty() && histories.isEmpty()) {
+            throw withoutManifest(epochs.getFirst());
+        }
+        long number = epoch.isPresent() ? epoch.get() : Histories.last(chosen, histories);
+        List<Long> numbers = epochs.stream().map(each -> each.epoch().number()).toList();
+        if (!numbers.contains(number)) {
+            throw new IOException(
+                    "the cluster %s has no such epoch, but only %s"
+                            .formatted(
+                                    chosen,
+                                    numbers.stream()
+                                            .map(Epoch::digits)
+                                            .collect(Collectors.joining(", "))));
+        }
+        Latest found = epochs.get(numbers.indexOf(number));
         if (found.manifest().isEmpty()) {
             throw withoutManifest(found);
         }
@@ -125,7 +126,7 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
 
     private List<String> clusters(String own) throws IOException {
         List<String> clusters = new ArrayList<>();
-        for (String folder : folders("")) {
+        for (String folder : Folders.below(store, "")) {
             if (!folder.equals(own) && hasEpoch(folder)) {
                 clusters.add(folder);
             }
@@ -137,7 +138,7 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
     private boolean hasEpoch(String folder) throws IOException {
         return store.list(folder + "/", "", 1).stream()
                 .map(first -> first.name().split("/", -1))
-                .anyMatch(parts -> parts.length > 2 && EPOCH.matcher(parts[1]).matches());
+                .anyMatch(parts -> parts.length > 2 && Folders.isEpoch(parts[1]));
     }
 
     private String others(List<String> clusters) throws IOException {
@@ -185,10 +186,8 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
 
     List<Latest> epochsOf(String cluster) throws IOException {
         List<Latest> epochs = new ArrayList<>();
-        for (String folder : folders(cluster + "/")) {
-            if (EPOCH.matcher(folder).matches()) {
-                epochs.add(latestOf(epoch(cluster, HexFormat.fromHexDigitsToLong(folder))));
-            }
+        for (long number : Folders.epochsOf(store, cluster)) {
+            epochs.add(latestOf(epoch(cluster, number)));
         }
         return epochs;
     }
@@ -208,27 +207,5 @@ public record Place(String name, ObjectStore store, BlockSeal seal) {
             }
             return new Latest(epoch, Optional.empty(), damage);
         }
-    }
-
-    /** Returns the names of the folders right below a prefix. */
-    private List<String> folders(String prefix) throws IOException {
-        List<String> folders = new ArrayList<>();
-        String after = "";
-        for (int i = 0; i < FOLDERS_MAX; i++) {
-            List<ObjectStore.Listed> next = store.list(prefix, after, 1);
-            if (next.isEmpty()) {
-                return folders;
-            }
-            after = next.getFirst().name();
-            int slash = after.indexOf('/', prefix.length());
-            if (slash >= 0) {
-                folders.add(after.substring(prefix.length(), slash));
-                // The tilde sorts behind every character of a name.
-                after = after.substring(0, slash) + "/~";
-            }
-        }
-        throw new IOException(
-                "%s has more than %d folders and files in '%s': name the cluster with --cluster"
-                        .formatted(name, FOLDERS_MAX, prefix));
     }
 }

@@ -186,7 +186,8 @@ class EpochsTest {
         assertThat(store.names(old)).isEqualTo(before);
         archive.drainAfter(DAY);
         assertThat(store.names(old)).isEmpty();
-        archive.drainAfter(2 * DAY);
+        archive.drainAfter(DAY);
+        archive.drainAfter(7 * DAY);
         assertThat(store.names(LOGS)).containsExactly(stray);
         archive.drainAfter(DAY);
         assertThat(store.names(LOGS)).isEmpty();

@@ -53,6 +53,7 @@ final class TestArchive {
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
     final Map<TableId, ArchiveAssignment.Table> tables = new TreeMap<>();
     final List<Pin> pins = new ArrayList<>();
+    final List<ArchiveAssignment.Need> needs = new ArrayList<>();
     final List<Contradiction> contradictions = new ArrayList<>();
     final List<List<Uploaded>> uploads = new ArrayList<>();
 
@@ -118,7 +119,7 @@ final class TestArchive {
                 checkDemand,
                 level,
                 acceptedLosses,
-                List.of());
+                needs);
     }
 
     /** Moves the wall clock alone. */
