@@ -5,14 +5,18 @@ import dev.stator.server.config.CredentialsFile;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.launch.StartFailure;
 import dev.stator.server.launch.StartFailures;
+import dev.stator.server.recover.OfflineArchive;
 import dev.stator.server.recover.Progress;
 import dev.stator.server.recover.Recovery;
 import dev.stator.server.recover.Report;
 import dev.stator.server.recover.TargetCluster;
+import dev.stator.storage.archive.objects.WrongKeyException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,14 +43,17 @@ final class RecoverCommand implements Callable<Integer> {
             PositionalParamSpec.builder()
                     .type(List.class)
                     .auxiliaryTypes(Path.class)
-                    .arity("1..*")
-                    .required(true)
+                    .arity("0..*")
                     .paramLabel("DIR")
                     .description(
                             "The data directory of a stopped node or of 'stator start'. Give all that"
                                     + " are left, damaged ones too.")
                     .build();
 
+    private final ArchiveChoice archive = new ArchiveChoice();
+    private final OptionSpec moment =
+            option("--to", "TIME", "With --archive: this moment, in place of each table's latest.")
+                    .build();
     private final OptionSpec endpoint =
             option(
                             "--endpoint",
@@ -107,9 +114,10 @@ final class RecoverCommand implements Callable<Integer> {
                         .addPositional(directories);
         List.of(output, accounts, tables, credentials).forEach(spec::addOption);
         passedOn.forEach(spec::addOption);
+        archive.addTo(spec.addOption(moment));
         spec.usageMessage()
                 .header(
-                        "Writes the tables of stopped nodes into another cluster or into files.",
+                        "Writes the tables of stopped nodes or a damaged archive into a cluster or into files.",
                         "")
                 .description(
                         "For a cluster that has lost its quorum for good. It takes each partition from the"
@@ -121,6 +129,7 @@ final class RecoverCommand implements Callable<Integer> {
                         "Examples:",
                         "  stator recover /var/lib/stator --endpoint http://10.0.1.1:8000",
                         "  stator recover /mnt/alpha /mnt/beta --output recovered",
+                        "  stator recover --archive s3://backups/stator --backup nightly --output recovered",
                         "",
                         "Exit codes: 0 done, 9 done but something is missing, stale or torn, 1 not done, 2 wrong flags,",
                         "4 a node runs in a directory, 5 a later version has written it, 6 no permission.",
@@ -134,9 +143,11 @@ final class RecoverCommand implements Callable<Integer> {
         Report report = new Report(console.out()::println);
         String problem = "not all tables are in the cluster";
         try {
-            if (new Recovery(plan(), report, new Progress(console::note)).run()) {
+            if (recover(report)) {
                 return (report.hasLoss() ? ExitCode.INCOMPLETE : ExitCode.OK).number();
             }
+        } catch (WrongKeyException e) {
+            return console.fail(ExitCode.USAGE, ArchiveChoice.advice(e)).number();
         } catch (AccessDeniedException e) {
             throw new StartException(new StartFailure.NoPermission(Path.of(e.getFile())));
         } catch (IOException e) {
@@ -146,6 +157,38 @@ final class RecoverCommand implements Callable<Integer> {
         }
         return console.fail(ExitCode.FAILED, problem + "; the same command goes on from here")
                 .number();
+    }
+
+    private boolean recover(Report report)
+            throws StartException, IOException, InterruptedException {
+        if (archive.isAsked() == (directories.getValue() != null)) {
+            throw new ConfigException(
+                    "name either data directories or an archive, with --archive; see 'stator recover --help'");
+        }
+        Optional<Long> atMillis =
+                Optional.<String>ofNullable(moment.getValue()).map(this::millisOf);
+        Progress progress = new Progress(console::note);
+        Recovery recovery = new Recovery(plan(), report, progress);
+        if (!archive.isAsked()) {
+            return recovery.run();
+        }
+        try (OfflineArchive opened = archive.open(progress)) {
+            return recovery.run(opened, archive.backup(), atMillis);
+        }
+    }
+
+    private long millisOf(String time) {
+        if (!archive.isAsked() || archive.backup().isPresent()) {
+            throw new ConfigException("--to goes with --archive, and not with --backup");
+        }
+        try {
+            return OffsetDateTime.parse(time).toInstant().toEpochMilli();
+        } catch (DateTimeException | ArithmeticException _) {
+            throw new ConfigException(
+                    "--to must be a time with an offset, such as 2026-12-24T18:30:00Z, not '"
+                            + time
+                            + "'");
+        }
     }
 
     private Recovery.Plan plan() {
@@ -178,7 +221,7 @@ final class RecoverCommand implements Callable<Integer> {
                                 .anyMatch(
                                         name -> !System.getenv().getOrDefault(name, "").isEmpty());
         return new Recovery.Plan(
-                directories.getValue(),
+                Objects.requireNonNullElse(directories.getValue(), List.of()),
                 Objects.requireNonNullElse(accounts.getValue(), List.of()),
                 Objects.requireNonNullElse(tables.getValue(), List.of()),
                 folder,

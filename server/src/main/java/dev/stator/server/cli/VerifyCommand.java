@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** {@code stator verify}: checks stored data without a cluster, and changes nothing. */
 final class VerifyCommand implements Callable<Integer> {
     private final Console console;
-    private final ArchiveVerification archive;
+    private final ArchiveChoice archive = new ArchiveChoice();
 
     private final PositionalParamSpec places =
             PositionalParamSpec.builder()
@@ -49,7 +49,6 @@ final class VerifyCommand implements Callable<Integer> {
 
     VerifyCommand(Console console) {
         this.console = console;
-        this.archive = new ArchiveVerification(console);
     }
 
     CommandSpec spec() {
@@ -91,7 +90,7 @@ final class VerifyCommand implements Callable<Integer> {
                     "name either data directories or an archive, with --archive; see 'stator verify --help'");
         }
         if (given == null) {
-            return archive.run(stateChoice()).number();
+            return new ArchiveVerification(console).run(archive, stateChoice()).number();
         }
         try {
             boolean isSound =

@@ -8,7 +8,7 @@ public record Finding(Kind kind, String text) {
     public enum Kind {
         /** A file of a directory is damaged or gone. Other directories may make up for it. */
         DAMAGED,
-        /** No directory has some items. */
+        /** Some items cannot be had. */
         MISSING,
         /** Some items are there, but no directory has all their later changes. */
         STALE,

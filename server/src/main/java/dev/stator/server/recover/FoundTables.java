@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The tables of the stopped nodes, as the system group and the replicas name them. */
-final class FoundTables {
+final class FoundTables implements TableSource {
     private final List<FoundTable> tables = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final OpenTransactions transactions;
@@ -71,8 +71,8 @@ final class FoundTables {
         record.table().partitionsByOwner().keySet().forEach(id -> ids.add(id.value()));
     }
 
-    /** Returns the tables by account and name. */
-    List<FoundTable> all() {
+    @Override
+    public List<FoundTable> all() {
         return tables;
     }
 
@@ -81,8 +81,8 @@ final class FoundTables {
         return findings;
     }
 
-    /** Reads a table, and returns its part of the report. */
-    Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
+    @Override
+    public Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
             throws IOException {
         return read(table, receiver, VerifyState.none(), progress);
     }

@@ -3,6 +3,7 @@ package dev.stator.server.recover;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Says what a long command is doing, at most once in five seconds. */
 public final class Progress {
@@ -30,6 +31,13 @@ public final class Progress {
         if (isDue()) {
             String percent = Double.isNaN(share) ? "" : Math.round(100 * share) + " %, ";
             lines.accept(String.format(Locale.ROOT, "%s: %s%,d so far", doing, percent, count));
+        }
+    }
+
+    /** Says a line if one is due. */
+    public void show(Supplier<String> line) {
+        if (isDue()) {
+            lines.accept(line.get());
         }
     }
 

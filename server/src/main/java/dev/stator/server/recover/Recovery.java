@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Writes the tables of stopped nodes into files, one table after the other. Where there is a target
- * cluster, each table is imported from its files before the next is written.
+ * Writes the tables of stopped nodes or of an archive into files, one table after the other. Where
+ * there is a target cluster, each table is imported from its files before the next is written.
  *
  * <p>A run that goes on reads all tables again, so its report is complete. It writes and imports
  * only what is not done.
@@ -60,42 +60,62 @@ public final class Recovery {
     /** Returns false if an import has failed. */
     public boolean run() throws StartException, IOException, InterruptedException {
         try (StoppedNodes nodes = StoppedNodes.open(plan.directories(), progress)) {
-            String fingerprint = nodes.fingerprint();
-            Path path =
-                    plan.output().orElse(plan.scratch().resolve("stator-recover-" + fingerprint));
-            StoppedNodes.checkOutside(path, plan.directories(), "an --output");
+            Path path = pathOf(nodes.fingerprint(), plan.directories());
             FoundTables found = new FoundTables(nodes, progress);
-            List<FoundTable> chosen = choose(found.all());
-            Set<String> accounts = new TreeSet<>();
-            chosen.stream()
-                    .filter(it -> it.record().isPresent())
-                    .forEach(it -> accounts.add(it.account()));
-            keys = plan.target().map(target -> target.keysOf(accounts)).orElse(Map.of());
-            try (OutputFolder folder = OutputFolder.open(path, fingerprint)) {
-                report.add(nodes, found);
-                for (FoundTable table : chosen) {
-                    report.add(recover(table, found, folder));
-                    if (failuresInARow == FAILURES_IN_A_ROW_MAX) {
-                        break;
-                    }
+            return run(found, path, nodes.fingerprint(), () -> report.add(nodes, found));
+        }
+    }
+
+    /** Recovers what is left of a backup, or else of the tables at a moment or at their latest. */
+    public boolean run(OfflineArchive archive, Optional<String> backup, Optional<Long> atMillis)
+            throws IOException, InterruptedException {
+        ArchivedTables found = new ArchivedTables(archive, backup, atMillis);
+        String fingerprint = found.fingerprint(choose(found.all()));
+        return run(
+                found,
+                pathOf(fingerprint, archive.origin().directories()),
+                fingerprint,
+                report::beginArchive);
+    }
+
+    private Path pathOf(String fingerprint, List<Path> read) throws IOException {
+        Path path = plan.output().orElse(plan.scratch().resolve("stator-recover-" + fingerprint));
+        StoppedNodes.checkOutside(path, read, "an --output");
+        return path;
+    }
+
+    private boolean run(TableSource found, Path path, String fingerprint, Runnable beginReport)
+            throws IOException, InterruptedException {
+        List<FoundTable> chosen = choose(found.all());
+        Set<String> accounts = new TreeSet<>();
+        chosen.stream()
+                .filter(it -> it.record().isPresent())
+                .forEach(it -> accounts.add(it.account()));
+        keys = plan.target().map(target -> target.keysOf(accounts)).orElse(Map.of());
+        try (OutputFolder folder = OutputFolder.open(path, fingerprint)) {
+            beginReport.run();
+            for (FoundTable table : chosen) {
+                report.add(recover(table, found, folder));
+                if (failuresInARow == FAILURES_IN_A_ROW_MAX) {
+                    break;
                 }
             }
-            if (hasFailed) {
-                return false;
-            }
-            if (plan.output().isEmpty() && !keepsFiles) {
-                List<FoundTable> left =
-                        chosen.stream().filter(table -> !isImported(table, path)).toList();
-                Invariants.check(
-                        left.isEmpty(),
-                        "the files are deleted only once all tables are imported",
-                        path,
-                        left);
-                OutputFolder.delete(path);
-            }
-            report.finish("recovered");
-            return true;
         }
+        if (hasFailed) {
+            return false;
+        }
+        if (plan.output().isEmpty() && !keepsFiles) {
+            List<FoundTable> left =
+                    chosen.stream().filter(table -> !isImported(table, path)).toList();
+            Invariants.check(
+                    left.isEmpty(),
+                    "the files are deleted only once all tables are imported",
+                    path,
+                    left);
+            OutputFolder.delete(path);
+        }
+        report.finish("recovered");
+        return true;
     }
 
     private List<FoundTable> choose(List<FoundTable> all) {
@@ -110,9 +130,12 @@ public final class Recovery {
         chosen.forEach(table -> unknown.removeAll(List.of(table.account(), table.name())));
         if (!unknown.isEmpty()) {
             throw new ConfigException(
-                    "no table matches %s; the directories have %s"
+                    "no table matches %s; the %s %s"
                             .formatted(
                                     Shown.names(unknown),
+                                    plan.directories().isEmpty()
+                                            ? "archive has"
+                                            : "directories have",
                                     all.isEmpty()
                                             ? "none"
                                             : Shown.names(
@@ -123,7 +146,7 @@ public final class Recovery {
         return chosen;
     }
 
-    private Report.Section recover(FoundTable table, FoundTables found, OutputFolder folder)
+    private Report.Section recover(FoundTable table, TableSource found, OutputFolder folder)
             throws IOException, InterruptedException {
         if (plan.target().isEmpty()) {
             return write(table, found, folder);
@@ -175,7 +198,7 @@ public final class Recovery {
                 .isPresent();
     }
 
-    private Report.Section write(FoundTable table, FoundTables found, OutputFolder folder)
+    private Report.Section write(FoundTable table, TableSource found, OutputFolder folder)
             throws IOException {
         try (TableFolder files = folder.begin(table, TableFolder.FILE_BYTES)) {
             Report.Section section = found.read(table, files, progress);

@@ -15,6 +15,7 @@ public final class Report {
     private long items;
     private long newestMicros;
     private boolean hasLoss;
+    private String wholeVerdict = "every acknowledged write is there";
 
     /** What reading a table has found. */
     record Section(FoundTable table, long items, long newestMicros, List<Finding> findings) {
@@ -39,6 +40,10 @@ public final class Report {
         add("the list of tables: " + Finding.count(found.all().size(), "table"), found.findings());
     }
 
+    void beginArchive() {
+        wholeVerdict = "each has all items of its moment";
+    }
+
     void add(Section section) {
         tables++;
         items += section.items();
@@ -57,7 +62,7 @@ public final class Report {
 
     /** Prints the totals behind a word such as "recovered". */
     void finish(String verb) {
-        String verdict = "every acknowledged write is there";
+        String verdict = wholeVerdict;
         if (hasLoss) {
             verdict = "something is missing, stale or torn, as listed above";
         } else if (kinds.contains(Finding.Kind.UNCONFIRMED)) {

@@ -167,6 +167,17 @@ public final class Inventory {
                 entries);
     }
 
+    /**
+     * Returns the open tables of a moment or the latest. From now on, their damage does not count.
+     */
+    public List<OldTable> tablesDespiteDamage(Optional<Long> atMillis) throws IOException {
+        histories.replaceAll((_, table) -> table.without(List.of()));
+        return chosen(tablesAt(atMillis.orElse(system.latestMillis())), List.of()).stream()
+                .filter(record -> whyClosed(record).isEmpty())
+                .map(record -> planned(record, State.READY, ""))
+                .toList();
+    }
+
     private String causes() {
         return view.damage().isEmpty() ? "" : ". " + String.join("; ", view.damage());
     }
@@ -480,7 +491,7 @@ public final class Inventory {
                         : "it was not archived");
     }
 
-    private Planned planned(TableRecord record, State state, String detail) {
+    private OldTable planned(TableRecord record, State state, String detail) {
         TableDescriptor table = record.table();
         return new OldTable(
                 new Entry(

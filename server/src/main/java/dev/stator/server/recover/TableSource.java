@@ -1,0 +1,14 @@
+package dev.stator.server.recover;
+
+import java.io.IOException;
+import java.util.List;
+
+/** Where a recovery gets its tables: the directories of stopped nodes, or an archive. */
+interface TableSource {
+    /** Returns the tables by account and name. */
+    List<FoundTable> all();
+
+    /** Reads a table in the order of its keys, and returns its part of the report. */
+    Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
+            throws IOException;
+}
