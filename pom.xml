@@ -42,7 +42,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <jackson.version>3.2.4</jackson.version>
     <fastcsv.version>4.4.0</fastcsv.version>
-    <ion.version>1.11.11</ion.version>
+    <ion.version>1.12.0</ion.version>
     <zstd.version>1.5.7-28</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>

@@ -9,8 +9,10 @@ import java.util.List;
  *
  * @param id unique in the cluster, and never used again
  * @param from the job's last checkpoint
+ * @param isCounted whether it counts against the job if the process ends now. While it does not,
+ *     the worker only repeats what the job waits for
  */
-public record JobOrder(long id, Task task, JobProgress from) {
+public record JobOrder(long id, String accountId, Task task, JobProgress from, boolean isCounted) {
     /** The kinds of work. */
     public sealed interface Task {}
 

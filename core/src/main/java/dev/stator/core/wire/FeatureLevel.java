@@ -134,6 +134,12 @@ public final class FeatureLevel {
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 
+    /**
+     * Each account has its own quota of jobs, and the list of jobs counts attempts without
+     * progress.
+     */
+    public static final int JOB_BOUNDS = 10;
+
     public static final ApiError NO_STREAMS_YET =
             new ApiError.Validation(
                     "Streams and time to live are not available before all nodes of the cluster run"

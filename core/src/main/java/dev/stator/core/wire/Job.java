@@ -51,7 +51,9 @@ public record Job(
     }
 
     /** The kinds of jobs. */
-    public sealed interface Subject {}
+    public sealed interface Subject {
+        String accountId();
+    }
 
     /** Fills a new table with the items that another one had at a moment. */
     public record Restoring(String accountId, String sourceName, String targetName, long atMillis)

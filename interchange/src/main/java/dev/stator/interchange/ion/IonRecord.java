@@ -20,6 +20,8 @@ import dev.stator.model.validation.Numbers;
 import dev.stator.model.validation.ValueRules;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 
@@ -28,8 +30,10 @@ import java.util.function.Function;
  * NewImage:…}}} of an incremental one, or the attributes alone. Numbers are decimals, binaries are
  * blobs, and sets are lists with an annotation such as {@code $dynamodb_SS} ("DynamoDB table export
  * output format", developer guide).
+ *
+ * @param symbols the text of the local symbol tables that are in force
  */
-record IonRecord(Place place, byte[] text) implements ItemRecord {
+record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord {
     private static final IonReaderBuilder READERS = IonReaderBuilder.standard().immutable();
 
     /** The levels of an item, and those around it. */
@@ -38,19 +42,49 @@ record IonRecord(Place place, byte[] text) implements ItemRecord {
     /** Each value takes at least a byte of the 400 KB of an item. */
     private static final int VALUES_MAX = 410_000;
 
-    /** The parser needs quadratic time for the digits of a number. No item has as many in a row. */
-    private static final int DIGITS_MAX = 410_000;
+    /**
+     * The parser needs quadratic time for a number's digits. DynamoDB's largest has 419 in binary.
+     */
+    private static final int DIGITS_MAX = 1_000;
+
+    @Override
+    public int sizeBytes() {
+        return symbols.length + text.length;
+    }
+
+    /** Returns the symbol tables, followed by the record's own text. */
+    byte[] withSymbols() {
+        byte[] all = Arrays.copyOf(symbols, sizeBytes());
+        System.arraycopy(text, 0, all, symbols.length, text.length);
+        return all;
+    }
+
+    /** Returns whether a text is sound and has nothing but symbol tables and version markers. */
+    static boolean hasNoValue(byte[] text) {
+        try (IonReader reader = open(text)) {
+            return reader.next() == null;
+        } catch (ApiException
+                | IonException
+                | IOException
+                | IllegalArgumentException
+                | ArithmeticException _) {
+            return false;
+        }
+    }
 
     @Override
     public Change change() throws BadRecordException {
         if (!TextFile.isUtf8(text)) {
             throw new BadRecordException(place, TextFile.notUtf8(text));
         }
-        try (IonReader reader = READERS.build(text)) {
-            checkDigits();
+        try (IonReader reader = open(withSymbols())) {
             if (reader.next() != IonType.STRUCT
                     || !(new Values(reader).value() instanceof AttributeValue.M(var members))) {
                 throw new BadRecordException(place, "an item is a struct, in {}");
+            }
+            if (reader.next() != null) {
+                throw BadRecordException.malformed(
+                        place, "no Ion: there is more after the end of the item");
             }
             if (members.size() == 1 && members.get("Item") instanceof AttributeValue.M(var item)) {
                 return new Change.Put(new Item(item));
@@ -71,13 +105,49 @@ record IonRecord(Place place, byte[] text) implements ItemRecord {
         }
     }
 
-    private void checkDigits() {
+    /**
+     * Opens a text unless it has an overlong number. Only the parser knows whether a run of digits
+     * is a number, so it first reads a copy with a letter in each long run. That letter is valid in
+     * strings, blobs and comments.
+     */
+    private static IonReader open(byte[] text) throws IOException {
+        byte[] marked = null;
         int run = 0;
-        for (byte b : text) {
-            run = (b >= '0' && b <= '9') || b == '_' ? run + 1 : 0;
-            if (run > DIGITS_MAX) {
-                throw tooLarge();
+        for (int i = 0; i < text.length; i++) {
+            run = HexFormat.isHexDigit(text[i]) || text[i] == '_' || text[i] == '.' ? run + 1 : 0;
+            if (run == DIGITS_MAX) {
+                marked = marked == null ? text.clone() : marked;
+                marked[i] = 'z';
             }
+        }
+        if (marked != null) {
+            try (IonReader reader = READERS.build(marked)) {
+                parseNumbers(reader);
+            } catch (IonException _) {
+                throw ApiException.validation(
+                        "a number of " + DIGITS_MAX + " digits or more, or no Ion");
+            }
+        }
+        return READERS.build(text);
+    }
+
+    private static void parseNumbers(IonReader reader) {
+        for (IonType type = reader.next(); type != null; type = reader.next()) {
+            if (type == IonType.INT || type == IonType.DECIMAL) {
+                var _ = reader.bigDecimalValue();
+            } else if (IonType.isContainer(type) && !reader.isNullValue()) {
+                checkDepth(reader);
+                reader.stepIn();
+                parseNumbers(reader);
+                reader.stepOut();
+            }
+        }
+    }
+
+    private static void checkDepth(IonReader reader) {
+        if (reader.getDepth() > NESTING_MAX) {
+            throw ApiException.validation(
+                    "Nested deeper than " + ValueRules.MAX_LEVELS + " levels");
         }
     }
 
@@ -99,10 +169,7 @@ record IonRecord(Place place, byte[] text) implements ItemRecord {
             if (count > VALUES_MAX) {
                 throw tooLarge();
             }
-            if (reader.getDepth() > NESTING_MAX) {
-                throw ApiException.validation(
-                        "Nested deeper than " + ValueRules.MAX_LEVELS + " levels");
-            }
+            checkDepth(reader);
             IonType type = reader.getType();
             if (reader.isNullValue()) {
                 return AttributeValue.Null.INSTANCE;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.OversizeRecord;
 import dev.stator.interchange.RecordReader;
+import dev.stator.interchange.UnreadableFileException;
 import dev.stator.interchange.text.Window;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,9 +23,22 @@ public final class IonTextReader implements RecordReader {
 
     /** JSON has no version marker, and no names without quotes. */
     private static final Pattern START =
-            Pattern.compile("\\s*(\\$ion_1_0(\\s|[{\\[]|$)|\\[?\\s*\\{\\s*(Item|Record)\\s*:)");
+            Pattern.compile(
+                    "\\s*(\\$ion_1_0(\\s|[{\\[]|$)|\\$ion_symbol_table::|\\[?\\s*\\{\\s*(Item|Record)\\s*:)");
+
+    private static final Pattern SYMBOL_TABLE =
+            Pattern.compile("'?\\$(ion_symbol_table|3)'?\\s*::");
+    private static final Pattern APPENDS = Pattern.compile(":\\s*'?\\$(ion_symbol_table|3)\\b");
+    private static final Pattern SYMBOL_ID = Pattern.compile("\\$\\d");
+    private static final byte[] NO_SYMBOLS = {};
+
+    /** The tables are parsed again with each record that refers to them. */
+    private static final int SYMBOLS_BYTES_MAX = 256 << 10;
 
     private final Window window;
+
+    /** The text of the local symbol tables that are in force. */
+    private byte[] symbols = NO_SYMBOLS;
 
     /**
      * @param in in UTF-8; closed with this reader
@@ -41,6 +55,32 @@ public final class IonTextReader implements RecordReader {
 
     @Override
     public @Nullable ItemRecord next() throws IOException {
+        ItemRecord record = nextStruct();
+        while (record instanceof IonRecord struct && takeSymbols(struct)) {
+            record = nextStruct();
+        }
+        return record;
+    }
+
+    /** Returns whether the struct is a local symbol table, which is then in force. */
+    private boolean takeSymbols(IonRecord struct) throws UnreadableFileException {
+        String text = new String(struct.text(), ISO_8859_1);
+        if (!SYMBOL_TABLE.matcher(text).lookingAt() || !IonRecord.hasNoValue(struct.text())) {
+            return false;
+        }
+        symbols =
+                APPENDS.matcher(text).find()
+                        ? new IonRecord(struct.place(), struct.text(), symbols).withSymbols()
+                        : struct.text();
+        if (symbols.length > SYMBOLS_BYTES_MAX) {
+            throw new UnreadableFileException(
+                    struct.place().file(),
+                    "more than " + (SYMBOLS_BYTES_MAX >> 10) + " KiB of Ion symbol tables");
+        }
+        return true;
+    }
+
+    private @Nullable ItemRecord nextStruct() throws IOException {
         window.skipPassing();
         for (int skipped = between(); skipped > 0; skipped = between()) {
             window.advance(skipped);
@@ -55,7 +95,10 @@ public final class IonTextReader implements RecordReader {
         while (window.at(length - 1) <= ' ') {
             length--;
         }
-        ItemRecord record = new IonRecord(window.place(), window.copy(0, length));
+        byte[] text = window.copy(0, length);
+        boolean refers =
+                symbols.length > 0 && SYMBOL_ID.matcher(new String(text, ISO_8859_1)).find();
+        ItemRecord record = new IonRecord(window.place(), text, refers ? symbols : NO_SYMBOLS);
         window.advance(length);
         return record;
     }
@@ -76,8 +119,12 @@ public final class IonTextReader implements RecordReader {
             }
             return window.at(at) >= 0 ? at + 2 : 0;
         }
+        if (!startsWith(VERSION, 0)) {
+            return 0;
+        }
+        symbols = NO_SYMBOLS;
         // A version marker stays with a struct on its line, as the service writes them.
-        return startsWith(VERSION, 0) && !startsWith(" {", VERSION.length()) ? VERSION.length() : 0;
+        return startsWith(" {", VERSION.length()) ? 0 : VERSION.length();
     }
 
     private boolean startsWith(String text, int offset) throws IOException {
@@ -121,7 +168,7 @@ public final class IonTextReader implements RecordReader {
         public boolean test(int c) {
             boolean isEscaped = previous == '\\';
             boolean isNext = c == '$' && previous == '\n' && state != State.LONG_STRING;
-            if (state == State.CLOSED || isNext || (c == '\n' && open == 0)) {
+            if (state == State.CLOSED || isNext || (c == '\n' && open == 0 && previous != ':')) {
                 return false;
             }
             apostrophes = c == '\'' && !isEscaped ? apostrophes + 1 : 0;

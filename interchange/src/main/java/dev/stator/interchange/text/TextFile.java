@@ -80,7 +80,7 @@ public final class TextFile {
         InputStream in = buffered(new Counting(raw, bytesRead));
         try {
             if (startsWith(head(in, 2), 0x1F, 0x8B)) {
-                in = buffered(Unpacking.of(in, file.toString()));
+                in = buffered(new Unpacking(in, file.toString()));
             }
             byte[] head = head(in, HEAD_BYTES);
             refuseOthers(head, file.toString());
@@ -140,7 +140,7 @@ public final class TextFile {
         try (InputStream raw = buffered(Files.newInputStream(file));
                 InputStream in =
                         startsWith(head(raw, 2), 0x1F, 0x8B)
-                                ? Unpacking.of(raw, file.toString())
+                                ? new Unpacking(raw, file.toString())
                                 : raw) {
             byte[] head = in.readNBytes(4);
             return startsWith(head, 0xEF, 0xBB, 0xBF)

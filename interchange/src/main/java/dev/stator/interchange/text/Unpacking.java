@@ -4,26 +4,16 @@ import dev.stator.interchange.UnreadableFileException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /** Decompresses gzip, and names the file in its errors. */
-final class Unpacking extends GZIPInputStream {
-    private static final int BUFFER_BYTES = 128 << 10;
+final class Unpacking extends GzipStream {
 
     private final String file;
 
-    private Unpacking(InputStream in, String file) throws IOException {
-        super(in, BUFFER_BYTES);
+    Unpacking(InputStream in, String file) {
+        super(in);
         this.file = file;
-    }
-
-    static InputStream of(InputStream in, String file) throws IOException {
-        try {
-            return new Unpacking(in, file);
-        } catch (EOFException | ZipException e) {
-            throw named(e, file);
-        }
     }
 
     @Override

@@ -58,7 +58,8 @@ public final class PacedStep implements StepThread.Step {
         }
     }
 
-    private static long processorNanos() {
+    /** Returns the processor time of the calling thread. */
+    public static long processorNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 }

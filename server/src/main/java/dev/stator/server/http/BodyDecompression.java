@@ -1,5 +1,6 @@
 package dev.stator.server.http;
 
+import dev.stator.interchange.text.GzipStream;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.json.ParseMemory;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class BodyDecompression {
                 new ByteArrayInputStream(body.bytes(), body.offset(), body.length());
         try {
             return switch (encoding.trim().toLowerCase(Locale.ROOT)) {
-                case "gzip" -> readAll(new GZIPInputStream(compressed), maxBytes, memory);
+                case "gzip" -> readAll(new GzipStream(compressed), maxBytes, memory);
                 case "deflate" -> readAll(new InflaterInputStream(compressed), maxBytes, memory);
                 case "", "identity" -> body;
                 default -> throw new IOException("an encoding that is not known: " + encoding);

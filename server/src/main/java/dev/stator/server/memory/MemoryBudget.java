@@ -89,6 +89,14 @@ public record MemoryBudget(long totalBytes, long heapBytes, int nodes) {
     }
 
     /**
+     * Returns how many jobs of each kind run at once. An export or import holds about 10 MiB beside
+     * the shares.
+     */
+    public int jobSlots() {
+        return Math.clamp(heapBytes / (96 * MIB), 2, 8);
+    }
+
+    /**
      * The size of the default archive of a process that keeps its data in memory. Like that data,
      * it lies beside the shares. When it is full, it takes a quarter of the heap with the spools.
      */

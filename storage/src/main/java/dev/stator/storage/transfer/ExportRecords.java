@@ -39,8 +39,9 @@ final class ExportRecords {
     private final ItemSource.Cursor past;
     private ItemSource.@Nullable Entry nextPresent;
     private ItemSource.@Nullable Entry nextPast;
+    private boolean hasBegun;
 
-    ExportRecords(ItemSource archive, JobOrder.Export task, JobProgress from) throws IOException {
+    ExportRecords(ItemSource archive, JobOrder.Export task, JobProgress from) {
         export = task.transfer();
         spec = (TransferSpec.Export) export.spec();
         filter = spec.filter().bindTo(export.table().key());
@@ -48,23 +49,25 @@ final class ExportRecords {
                 filter.range().intersect(CursorFeed.rest(from)).filter(range -> !range.isEmpty());
         present = open(archive, task, Optional.of(export.atMicros()), rest);
         past = open(archive, task, export.fromMicros(), rest);
-        nextPresent = present.next();
-        nextPast = past.next();
     }
 
     private static ItemSource.Cursor open(
             ItemSource archive,
             JobOrder.Export task,
             Optional<Long> micros,
-            Optional<KeyRange> range)
-            throws IOException {
+            Optional<KeyRange> range) {
         return micros.isEmpty() || range.isEmpty()
                 ? () -> null
-                : archive.open(task.sourceAt(micros.get()), range.get());
+                : archive.openLazily(task.sourceAt(micros.get()), range.get());
     }
 
     /** Returns what the next key comes to, or null behind the last one. */
     @Nullable Next next() throws IOException {
+        if (!hasBegun) {
+            hasBegun = true;
+            nextPresent = present.next();
+            nextPast = past.next();
+        }
         ItemSource.Entry after = nextPresent;
         ItemSource.Entry before = nextPast;
         if (after != null && before != null) {

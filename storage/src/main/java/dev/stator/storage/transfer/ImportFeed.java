@@ -49,6 +49,9 @@ final class ImportFeed implements Loader.Feed {
 
     private static final int BYTES_PER_CALL = 2 << 20;
 
+    /** To word an error may cost as much as to parse so many bytes. */
+    private static final int ERROR_COST_BYTES = 32 << 10;
+
     /** The readers advise flags of {@code stator import}, which a request lacks. */
     private static final Pattern ADVICE =
             Pattern.compile("(; --|, see --|: if that is right, give --|; in windows-1252).*");
@@ -57,6 +60,7 @@ final class ImportFeed implements Loader.Feed {
     private final Bucket bucket;
     private final Deque<Bucket.Listed> listed = new ArrayDeque<>();
     private boolean hasListedAll;
+    private boolean hasFetchedAll;
     private Position position;
     private @Nullable ObjectRecords open;
     private long openBytes;
@@ -72,6 +76,16 @@ final class ImportFeed implements Loader.Feed {
     private String firstError;
     private boolean hasEnded;
 
+    /** The last key whose size is in the total; null once all are. */
+    private @Nullable String summedKey;
+
+    private long summedObjects;
+    private final long firstFile;
+    private final long firstTextBytes;
+
+    /** How many records of its first object this feed has to skip. */
+    private long skipped;
+
     ImportFeed(Transfer transfer, Bucket bucket, JobProgress from) throws IOException {
         this.transfer = transfer;
         this.bucket = bucket;
@@ -82,15 +96,24 @@ final class ImportFeed implements Loader.Feed {
         errors = from.files().errors();
         firstError = from.files().firstError();
         position = from.files().position();
-        if (position.key().isEmpty()) {
-            position = new Position("", "", FileProgress.ALL_RECORDS, 0, 0, totalBytes());
-        } else if (position.records() != FileProgress.ALL_RECORDS) {
-            String version = position.version();
-            String key = position.key();
-            open(
-                    bucket.find(key)
-                            .filter(object -> object.version().equals(version))
-                            .orElseThrow(() -> BucketException.changed(key)));
+        firstFile = files;
+        firstTextBytes = textBytes;
+        String key = position.key();
+        Optional<Bucket.Listed> first;
+        if (key.isEmpty()) {
+            position = Position.START;
+            summedKey = "";
+        }
+        if (position.records() == FileProgress.ALL_RECORDS) {
+            first = page(key).stream().filter(object -> object.sizeBytes() > 0).findFirst();
+        } else {
+            first = bucket.find(key).filter(object -> object.version().equals(position.version()));
+            open(first.orElseThrow(() -> BucketException.changed(key)));
+            skipped = position.records();
+        }
+        if (first.isPresent() && first.get().sizeBytes() > 0) {
+            // The job gets a slot only when the bucket has shown that it gives the object.
+            var _ = bucket.read(first.get(), first.get().sizeBytes() - 1, 1);
         }
     }
 
@@ -98,19 +121,32 @@ final class ImportFeed implements Loader.Feed {
         return bucket.list(transfer.spec().path().prefix().orElse(""), after);
     }
 
-    private long totalBytes() throws IOException {
-        long bytes = 0;
-        String after = "";
-        for (int count = 0; ; ) {
-            List<Bucket.Listed> page = page(after);
-            bytes += page.stream().mapToLong(Bucket.Listed::sizeBytes).sum();
-            count += page.size();
-            checkCount(count);
-            if (page.size() < Bucket.LIST_MAX) {
-                return bytes;
-            }
-            after = page.getLast().key();
+    /** Returns whether {@link #fetch} must succeed before there is another row. */
+    boolean needsFetch() {
+        return !hasFetchedAll && errors < ERRORS_MAX && (open == null || open.bytes().needsFetch());
+    }
+
+    /** Makes the next call to the bucket. It can be repeated after a failure. */
+    void fetch() throws IOException {
+        if (summedKey != null) {
+            sum(page(summedKey));
+            return;
         }
+        if (open == null) {
+            openNext();
+        }
+        if (open != null) {
+            open.bytes().fetch();
+        }
+    }
+
+    private void sum(List<Bucket.Listed> page) throws BucketException {
+        summedObjects += page.size();
+        checkCount(summedObjects);
+        long bytes = page.stream().mapToLong(Bucket.Listed::sizeBytes).sum();
+        position =
+                new Position("", "", FileProgress.ALL_RECORDS, 0, 0, position.bytesTotal() + bytes);
+        summedKey = page.size() < Bucket.LIST_MAX ? null : page.getLast().key();
     }
 
     private static void checkCount(long objects) throws BucketException {
@@ -128,19 +164,27 @@ final class ImportFeed implements Loader.Feed {
     }
 
     /** Returns whether the feed is still reading what an earlier one has loaded. */
-    boolean isSkipping() {
+    private boolean isSkipping() {
         return open != null && records < position.records();
     }
 
+    /**
+     * Returns whether the feed has loaded no more than it has skipped. If its turn ended then, a
+     * large object would never be finished beside other jobs.
+     */
+    boolean keepsTurn() {
+        return !hasEnded
+                && (textBytes == firstTextBytes || (files == firstFile && records < 2 * skipped));
+    }
+
     @Override
-    public @Nullable Row next() throws IOException {
+    public @Nullable Row next() {
         ObjectRecords object = open;
-        if (errors >= ERRORS_MAX) {
+        if (hasFetchedAll || errors >= ERRORS_MAX) {
             hasEnded = true;
             return null;
         }
         if (object == null) {
-            openNext();
             return null;
         }
         try {
@@ -159,7 +203,12 @@ final class ImportFeed implements Loader.Feed {
         }
         Bucket.Listed object = listed.poll();
         if (object == null) {
-            hasEnded = true;
+            if (position.bytesBefore() < position.bytesTotal()) {
+                throw new BucketException(
+                        TransferFailure.BUCKET_ERROR,
+                        "Objects were deleted or replaced while the import ran");
+            }
+            hasFetchedAll = true;
             return;
         }
         checkCount(files + 1);
@@ -190,11 +239,13 @@ final class ImportFeed implements Loader.Feed {
                         position.bytesTotal());
     }
 
-    private @Nullable Row nextOf(ObjectRecords object)
-            throws IOException, ObjectRecords.UnreadableException {
+    private @Nullable Row nextOf(ObjectRecords object) throws ObjectRecords.UnreadableException {
         long bytes = 0;
         for (int i = 0;
-                i < RECORDS_PER_CALL && bytes < BYTES_PER_CALL && errors < ERRORS_MAX;
+                i < RECORDS_PER_CALL
+                        && bytes < BYTES_PER_CALL
+                        && errors < ERRORS_MAX
+                        && !needsFetch();
                 i++) {
             boolean isDone = isSkipping();
             ItemRecord record = object.next();
@@ -211,13 +262,14 @@ final class ImportFeed implements Loader.Feed {
                                 position.version(),
                                 records,
                                 position.bytesBefore(),
-                                object.bytesRead(),
+                                object.bytes().readBytes(),
                                 position.bytesTotal());
                 textBytes += record.text().length + 1;
                 Row row = rowOf(record);
                 if (row != null || open == null) {
                     return row;
                 }
+                bytes += ERROR_COST_BYTES;
             }
         }
         return null;

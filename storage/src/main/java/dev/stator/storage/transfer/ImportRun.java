@@ -6,40 +6,50 @@ import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.jobs.JobRun;
 import dev.stator.storage.archive.jobs.Loader;
 import java.io.IOException;
-import java.util.function.LongSupplier;
+import java.util.concurrent.locks.Lock;
 
 /**
- * Loads an import. Resuming within an object costs the time to skip what was done, so the run keeps
- * its turn for a multiple of that time. Otherwise a large object would never be finished beside
- * another job.
+ * Loads an import. A step either calls the bucket or parses, so a failed call leaves the
+ * decompressor as it is.
  */
 final class ImportRun implements JobRun {
-    private static final int TURN_PER_SKIPPING = 4;
-
-    private final LongSupplier clock;
     private final ImportFeed feed;
     private final Loader loader;
-    private final long beganNanos;
-    private long skippingNanos;
+    private final Lock parsing;
 
-    ImportRun(Surroundings surroundings, TableId table, ImportFeed feed) {
-        this.clock = surroundings.clock();
+    ImportRun(Surroundings surroundings, TableId table, ImportFeed feed, Lock parsing) {
         this.feed = feed;
         this.loader = new Loader(surroundings, table, feed);
-        this.beganNanos = clock.getAsLong();
-    }
-
-    private boolean keepsTurn() {
-        return feed.isSkipping()
-                || clock.getAsLong() - beganNanos < TURN_PER_SKIPPING * skippingNanos;
+        this.parsing = parsing;
     }
 
     @Override
     public long step(boolean mayRead) throws IOException {
-        if (feed.isSkipping()) {
-            skippingNanos = clock.getAsLong() - beganNanos;
+        boolean reads = mayRead || feed.keepsTurn();
+        if (feed.needsFetch()) {
+            long waitNanos = loader.step(false);
+            if (!reads) {
+                return waitNanos;
+            }
+            feed.fetch();
+            return 0;
         }
-        return loader.step(mayRead || keepsTurn());
+        parsing.lock();
+        try {
+            return loader.step(reads);
+        } finally {
+            parsing.unlock();
+        }
+    }
+
+    @Override
+    public boolean callsStore() {
+        return feed.needsFetch();
+    }
+
+    @Override
+    public boolean survivesFailure() {
+        return true;
     }
 
     @Override
@@ -59,7 +69,7 @@ final class ImportRun implements JobRun {
 
     @Override
     public boolean isDrained() {
-        return loader.isDrained() && !keepsTurn();
+        return loader.isDrained() && !feed.keepsTurn();
     }
 
     @Override

@@ -11,22 +11,21 @@ import dev.stator.interchange.csv.ImportCsvReader;
 import dev.stator.interchange.ion.IonTextReader;
 import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.text.GzipStream;
 import dev.stator.interchange.text.TextFile;
 import dev.stator.model.table.TableDescriptor;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one object of an import. It holds one range of the object and one record, however
- * much the object expands to.
+ * The records of one object of an import. It holds a few ranges of the object and one record,
+ * however much the object expands to.
  */
 final class ObjectRecords implements AutoCloseable {
     /**
@@ -35,7 +34,6 @@ final class ObjectRecords implements AutoCloseable {
      */
     static final int RECORD_BYTES_MAX = 4 << 20;
 
-    private static final int RANGE_BYTES = 1 << 20;
     private static final int BUFFER_BYTES = 64 << 10;
 
     /** The zstd window is 32 MiB at most. It lies beside the heap, and levels up to 20 fit it. */
@@ -52,7 +50,7 @@ final class ObjectRecords implements AutoCloseable {
 
     private final TableDescriptor table;
     private final TransferSpec.Import spec;
-    private final Ranges ranges;
+    private final ObjectBytes ranges;
     private @Nullable InputStream text;
     private @Nullable RecordReader reader;
     private long sinceRecordBytes;
@@ -60,31 +58,25 @@ final class ObjectRecords implements AutoCloseable {
     ObjectRecords(Transfer transfer, Bucket bucket, Bucket.Listed object) {
         this.table = transfer.table();
         this.spec = (TransferSpec.Import) transfer.spec();
-        this.ranges = new Ranges(bucket, object);
+        this.ranges = new ObjectBytes(bucket, object);
     }
 
-    /** Returns how much of the object was read, in its stored form. */
-    long bytesRead() {
-        return ranges.offset - ranges.range.remaining();
+    ObjectBytes bytes() {
+        return ranges;
     }
 
-    /**
-     * Returns the next record, or null at the end.
-     *
-     * @throws IOException if the bucket has failed
-     */
-    @Nullable ItemRecord next() throws IOException, UnreadableException {
+    /** Returns the next record, or null at the end. It does not call the bucket. */
+    @Nullable ItemRecord next() throws UnreadableException {
         try {
             if (reader == null) {
                 reader = open();
             }
             ItemRecord record = reader.next();
             sinceRecordBytes = 0;
-            // The gzip stream takes a failure behind one of its members for the end.
-            ranges.throwIfFailed();
+
             return record;
         } catch (IOException e) {
-            ranges.throwIfFailed();
+
             throw new UnreadableException(reasonOf(e));
         }
     }
@@ -103,7 +95,7 @@ final class ObjectRecords implements AutoCloseable {
         InputStream plain =
                 switch (spec.compression()) {
                     case NONE -> ranges;
-                    case GZIP -> new GZIPInputStream(ranges, BUFFER_BYTES);
+                    case GZIP -> new GzipStream(ranges);
                     case ZSTD -> new ZstdInputStreamNoFinalizer(ranges).setLongMax(WINDOW_LOG_MAX);
                 };
         text = plain;
@@ -154,70 +146,6 @@ final class ObjectRecords implements AutoCloseable {
             int read = super.read(target, offset, Math.min(length, BUFFER_BYTES));
             sinceRecordBytes += Math.max(0, read);
             return read;
-        }
-    }
-
-    /**
-     * The stored bytes, read by ranges, so that no connection stays open while the loader waits.
-     */
-    private static final class Ranges extends InputStream {
-        private final Bucket bucket;
-        private final Bucket.Listed object;
-        private ByteBuffer range = ByteBuffer.allocate(0);
-        private long offset;
-        private @Nullable IOException failure;
-
-        Ranges(Bucket bucket, Bucket.Listed object) {
-            this.bucket = bucket;
-            this.object = object;
-        }
-
-        void throwIfFailed() throws IOException {
-            if (failure != null) {
-                throw failure;
-            }
-        }
-
-        private boolean fill() throws IOException {
-            if (!range.hasRemaining() && offset < object.sizeBytes()) {
-                try {
-                    range =
-                            ByteBuffer.wrap(
-                                    bucket.read(
-                                            object,
-                                            offset,
-                                            (int)
-                                                    Math.min(
-                                                            RANGE_BYTES,
-                                                            object.sizeBytes() - offset)));
-                } catch (IOException e) {
-                    failure = e;
-                    throw e;
-                }
-                offset += range.remaining();
-            }
-            return range.hasRemaining();
-        }
-
-        @Override
-        public int read() throws IOException {
-            return fill() ? range.get() & 0xFF : -1;
-        }
-
-        @Override
-        public int read(byte[] target, int at, int length) throws IOException {
-            if (!fill()) {
-                return -1;
-            }
-            int count = Math.min(length, range.remaining());
-            range.get(target, at, count);
-            return count;
-        }
-
-        @Override
-        public int available() {
-            return (int)
-                    Math.min(Integer.MAX_VALUE, object.sizeBytes() - offset + range.remaining());
         }
     }
 }

@@ -6,6 +6,8 @@ import dev.stator.core.transfer.Transfer;
 import dev.stator.storage.archive.jobs.ItemSource;
 import dev.stator.storage.archive.jobs.JobRun;
 import java.io.IOException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /** Begins the runs of exports and imports. */
@@ -13,6 +15,12 @@ public final class TransferRuns implements JobRun.Opener {
     private final Bucket.Opener buckets;
     private final LongSupplier wallMillis;
     private final ItemSource archive;
+
+    /**
+     * Imports parse one at a time, because a parsed record may take many times the size of its
+     * text.
+     */
+    private final Lock parsing = new ReentrantLock(true);
 
     public TransferRuns(Bucket.Opener buckets, ItemSource archive, LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
@@ -34,12 +42,14 @@ public final class TransferRuns implements JobRun.Opener {
                     new ImportRun(
                             surroundings,
                             transfer.table().id(),
-                            new ImportFeed(transfer, bucketOf(transfer), from));
+                            new ImportFeed(transfer, bucketOf(transfer), from),
+                            parsing);
             default -> throw new IllegalArgumentException("not a transfer: " + task);
         };
     }
 
     private Bucket bucketOf(Transfer transfer) throws IOException {
-        return buckets.open(transfer.table().accountId(), transfer.spec().path());
+        return new ConfirmingBucket(
+                buckets.open(transfer.table().accountId(), transfer.spec().path()));
     }
 }

@@ -1,8 +1,10 @@
 package dev.stator.storage.transfer;
 
 import dev.stator.core.transfer.TransferSpec;
+import dev.stator.interchange.files.ExportLayout;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -16,11 +18,32 @@ final class MemoryBucket implements Bucket {
     /** Reads from this offset on fail. */
     long failsFrom = Long.MAX_VALUE;
 
+    /** Changes or fails an answer. */
+    interface Fault {
+        void apply(int read, byte[] answer) throws IOException;
+    }
+
+    Fault fault = (_, _) -> {};
+    boolean isEncrypted;
+    int reads;
+    int emptyLists;
+
+    @Override
+    public boolean hasOpaqueVersion(Listed object) {
+        return isEncrypted;
+    }
+
+    private String versionOf(byte[] bytes) {
+        return isEncrypted
+                ? "0".repeat(32)
+                : HexFormat.of().formatHex(ExportLayout.md5(bytes).unsafeArray());
+    }
+
     @Override
     public List<Listed> list(String prefix, String after) {
         return objects.tailMap(after, false).keySet().stream()
                 .filter(key -> key.startsWith(prefix))
-                .limit(LIST_MAX)
+                .limit(emptyLists-- > 0 ? 0 : LIST_MAX)
                 .flatMap(key -> find(key).stream())
                 .toList();
     }
@@ -28,7 +51,7 @@ final class MemoryBucket implements Bucket {
     @Override
     public Optional<Listed> find(String key) {
         return Optional.ofNullable(objects.get(key))
-                .map(bytes -> new Listed(key, bytes.length, "v" + Arrays.hashCode(bytes)));
+                .map(bytes -> new Listed(key, bytes.length, versionOf(bytes)));
     }
 
     @Override
@@ -36,10 +59,13 @@ final class MemoryBucket implements Bucket {
         if (offset >= failsFrom) {
             throw new IOException("the bucket is away");
         }
-        return Arrays.copyOfRange(
-                Objects.requireNonNull(objects.get(object.key())),
-                (int) offset,
-                (int) offset + length);
+        byte[] answer =
+                Arrays.copyOfRange(
+                        Objects.requireNonNull(objects.get(object.key())),
+                        (int) offset,
+                        (int) offset + length);
+        fault.apply(++reads, answer);
+        return answer;
     }
 
     @Override

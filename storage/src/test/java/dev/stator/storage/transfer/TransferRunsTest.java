@@ -1,14 +1,17 @@
 package dev.stator.storage.transfer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.ZstdOutputStream;
 import dev.stator.core.format.StoredItem;
+import dev.stator.core.jobs.FileProgress;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.JobWorker;
+import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.ExportFilter;
@@ -30,7 +33,9 @@ import dev.stator.model.table.TableIdentity;
 import dev.stator.model.table.TableSchema;
 import dev.stator.model.table.TableSettings;
 import dev.stator.model.table.TableStatus;
+import dev.stator.storage.archive.jobs.ArchiveWorker;
 import dev.stator.storage.archive.jobs.ItemSource;
+import dev.stator.storage.archive.jobs.JobRun;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,11 +52,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -126,6 +133,9 @@ class TransferRunsTest {
             try (ImportFeed feed = feed(format, compression, progress)) {
                 long end = (long) loaded.size() + rowsPerRun;
                 while (!feed.hasEnded() && loaded.size() < end) {
+                    if (feed.needsFetch()) {
+                        feed.fetch();
+                    }
                     Optional.ofNullable(feed.next()).ifPresent(row -> loaded.add(row.item()));
                 }
                 hasEnded = feed.hasEnded();
@@ -218,7 +228,9 @@ class TransferRunsTest {
 
         bucket.failsFrom = Long.MAX_VALUE;
         try (ImportFeed feed = feed(Format.DYNAMODB_JSON, Compression.GZIP, JobProgress.NONE)) {
-            assertThat(feed.next()).isNull();
+            while (feed.needsFetch()) {
+                feed.fetch();
+            }
             assertThat(feed.next()).isNotNull();
             bucket.objects.put("a", compressed(Compression.GZIP, line(3)));
             assertThatThrownBy(() -> feed(Format.DYNAMODB_JSON, Compression.GZIP, feed.progress()))
@@ -330,5 +342,211 @@ class TransferRunsTest {
                                         bucket.objects.get(dataKeys().getFirst()))))) {
             assertThat(new String(in.readAllBytes(), UTF_8).strip()).isEqualTo(text);
         }
+    }
+
+    /** Runs an import of all objects in the worker, up to its end. */
+    private JobWorker.Report imported(Format format, Compression compression) {
+        loaded.clear();
+        bucket.reads = 0;
+        AtomicLong nanos = new AtomicLong();
+        ItemSource none = (_, _) -> () -> null;
+        LoadPort port =
+                (_, rows, then) -> {
+                    rows.forEach(row -> loaded.add(row.item()));
+                    then.accept(new LoadPort.Loaded());
+                };
+        ArchiveWorker worker =
+                new ArchiveWorker(
+                        none,
+                        new TransferRuns((_, _) -> bucket, none, () -> 0),
+                        new JobRun.Surroundings(port, nanos::get, () -> {}));
+        Transfer transfer =
+                transferOf(
+                        new TransferSpec.Import(
+                                PATH, format, compression, Optional.empty(), List.of()));
+        worker.assign(
+                List.of(
+                        new JobOrder(
+                                1, "a", new JobOrder.Import(transfer), JobProgress.NONE, true)));
+        for (int i = 0; i < 1_000; i++) {
+            nanos.addAndGet(worker.step() * 1_000_000);
+        }
+        return worker.reports().getFirst();
+    }
+
+    private FileProgress imported(Format format, Compression compression, byte[]... parts) {
+        ByteArrayOutputStream object = new ByteArrayOutputStream();
+        Arrays.stream(parts).forEach(object::writeBytes);
+        bucket.objects.put("a", object.toByteArray());
+        JobWorker.Report report = imported(format, compression);
+        assertThat(report.state()).as(report.reason()).isEqualTo(JobWorker.State.DONE);
+        return report.progress().files();
+    }
+
+    private static byte[] repeated(byte[] part, int times) {
+        return new String(part, ISO_8859_1).repeat(times).getBytes(ISO_8859_1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GZIP", "ZSTD"})
+    void emptyMembersAreSkippedUpToABound(Compression compression) throws IOException {
+        byte[] empty = compressed(compression, "");
+        byte[] one = compressed(compression, line(1));
+
+        assertThat(
+                        imported(
+                                        Format.DYNAMODB_JSON,
+                                        compression,
+                                        one,
+                                        repeated(empty, 50_000),
+                                        one)
+                                .errors())
+                .isZero();
+        assertThat(loaded).hasSize(2);
+        assertThat(
+                        imported(
+                                        Format.DYNAMODB_JSON,
+                                        compression,
+                                        repeated(empty, ObjectBytes.AHEAD_BYTES / empty.length + 1),
+                                        one)
+                                .firstError())
+                .contains("8 MiB of the object");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GZIP", "ZSTD"})
+    void aLaterMemberThatIsCutOrDamagedIsAnError(Compression compression) throws IOException {
+        byte[] first = compressed(compression, line(1).repeat(20));
+        byte[] second = compressed(compression, line(2));
+        for (int length = 1; length < second.length; length++) {
+            assertThat(
+                            imported(
+                                            Format.DYNAMODB_JSON,
+                                            compression,
+                                            first,
+                                            Arrays.copyOf(second, length))
+                                    .firstError())
+                    .as("%d bytes", length)
+                    .contains("not whole and sound");
+        }
+        second[0] ^= 1;
+        assertThat(imported(Format.DYNAMODB_JSON, compression, first, second).errors()).isOne();
+    }
+
+    private static byte[] ranges(int count) {
+        return (line(1) + " ".repeat(ObjectBytes.RANGE_BYTES - line(1).length()))
+                .repeat(count)
+                .getBytes(UTF_8);
+    }
+
+    @Test
+    void aFailedReadIsRepeatedWhereItFailed() {
+        bucket.fault =
+                (read, _) -> {
+                    if (read % 2 == 0) {
+                        throw new IOException("cut");
+                    }
+                };
+
+        assertThat(imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(12)).errors()).isZero();
+        assertThat(loaded).hasSize(12);
+        assertThat(bucket.reads).isEqualTo(1 + 2 * 12);
+    }
+
+    @Test
+    void aWrongAnswerNeverGivesAWrongTable() {
+        bucket.fault =
+                (read, answer) -> {
+                    if (read == 2) {
+                        answer[line(1).indexOf('x')] ^= 1;
+                    }
+                };
+        imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(2));
+        assertThat(loaded).containsExactly(item(1, "x"), item(1, "x"));
+
+        bucket.objects.put("a", ranges(9));
+        assertThat(imported(Format.DYNAMODB_JSON, Compression.NONE).reason())
+                .contains("S3Error", "MD5");
+
+        bucket.objects.put("a", ranges(1));
+        bucket.fault = (_, answer) -> answer[0] ^= 1;
+        assertThat(imported(Format.DYNAMODB_JSON, Compression.NONE).reason())
+                .contains("S3Error", "MD5");
+    }
+
+    @Test
+    void anObjectThatIsMissingOnlyInSomeAnswersIsImported() {
+        bucket.isEncrypted = true;
+        bucket.fault =
+                (read, _) -> {
+                    bucket.emptyLists = 1;
+                    if (read > 1 && read < 9) {
+                        throw BucketException.changed("a");
+                    }
+                };
+
+        imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(1));
+        assertThat(loaded).hasSize(1);
+    }
+
+    @Test
+    void anObjectThatVanishesAfterTheFirstListFailsTheImport() throws IOException {
+        bucket.objects.put("a", line(1).getBytes(UTF_8));
+        try (ImportFeed feed = feed(Format.DYNAMODB_JSON, Compression.NONE, JobProgress.NONE)) {
+            feed.fetch();
+            bucket.objects.clear();
+            assertThatThrownBy(feed::fetch).hasMessageContaining("Objects were deleted");
+        }
+    }
+
+    @ParameterizedTest
+    @Timeout(30)
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ION | {pk:0x#}
+                    ION | {pk:-0b#}
+                    ION | {pk:#.#}
+                    ION | {pk:1d#}
+                    ION | {pk:1,v:[{a:/*/ */#}]}
+                    ION | $ion_symbol_table::{imports:[{name:"a",version:1,max_id:0x#}]}
+                    DYNAMODB_JSON | {"pk":#}
+                    DYNAMODB_JSON | {"Item":{"pk":{"N":"#.#"}}}
+                    CSV | pk\\n#
+                    """)
+    void aLongNumberIsRefusedBeforeItIsParsed(Format format, String text) {
+        FileProgress files =
+                imported(
+                        format,
+                        Compression.NONE,
+                        text.translateEscapes()
+                                .replace("#", "1".repeat(2_000_000))
+                                .getBytes(UTF_8));
+
+        assertThat(files.errors()).isOne();
+        assertThat(files.firstError()).contains(format == Format.ION ? "1000 digits" : "item 1");
+    }
+
+    @Test
+    void ionHasLocalSymbolTablesAndLongStringsOfDigits() {
+        String digits = "7".repeat(5_000);
+        String text =
+                """
+                $ion_1_0 $ion_symbol_table::{symbols:["Item","pk"]} {$10:{$11:1,v:"%s"}}
+                $ion_symbol_table::
+                {imports:$ion_symbol_table, symbols:["v"]}
+                {$10:{$11:2,$12:"x"}}
+                $ion_symbol_table::{symbols:["v","pk"]}
+                {$11:3,$10:"x"}
+                $ion_1_0 {pk:4,v:"x"}
+                {$11:5,$10:"x"}
+                """
+                        .formatted(digits);
+
+        assertThat(imported(Format.ION, Compression.NONE, text.getBytes(UTF_8)).firstError())
+                .startsWith("item 5 ");
+        assertThat(loaded)
+                .containsExactly(item(1, digits), item(2, "x"), item(3, "x"), item(4, "x"));
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * goes on where this one stops.
  */
 final class ClusterRestoreRun {
-    /** How many entries run at a time. That leaves clients most of the cluster's 50 restores. */
+    /** How many entries run at a time. That leaves an account most of its 50 restores. */
     private static final int RUNNING_MAX = 16;
 
     private static final long POLL_MILLIS = 200;
@@ -32,6 +32,8 @@ final class ClusterRestoreRun {
 
     /** Errors are waited out for so long, because the jobs survive the death of any node. */
     private static final long STALLED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long THROTTLED_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final AdminClient client;
     private final Consumer<String> say;
@@ -183,7 +185,9 @@ final class ClusterRestoreRun {
                                         .replaceFirst("^ValidationException: ", "")),
                         e);
             } catch (IOException e) {
-                if (System.nanoTime() - sinceNanos >= patienceNanos) {
+                boolean isThrottled = String.valueOf(e.getMessage()).startsWith("Throttling");
+                if (System.nanoTime() - sinceNanos
+                        >= (isThrottled ? THROTTLED_NANOS : patienceNanos)) {
                     throw e;
                 }
                 if (isProgressDue()) {

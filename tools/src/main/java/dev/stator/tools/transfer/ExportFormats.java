@@ -7,6 +7,7 @@ import dev.stator.interchange.files.ExportFolderWriter;
 import dev.stator.interchange.json.JsonLinesReader;
 import dev.stator.interchange.json.JsonWriter;
 import dev.stator.interchange.json.PlainTypes;
+import dev.stator.interchange.text.GzipStream;
 import dev.stator.model.Item;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import tools.jackson.core.JsonGenerator;
 
@@ -70,8 +70,7 @@ final class ExportFormats {
     }
 
     private static InputStream decompressed(Path pages) throws IOException {
-        return new BufferedInputStream(
-                new GZIPInputStream(Files.newInputStream(pages), BUFFER_BYTES), BUFFER_BYTES);
+        return new BufferedInputStream(new GzipStream(Files.newInputStream(pages)), BUFFER_BYTES);
     }
 
     /** Shows the columns of a table of text the items in a file of compressed pages. */

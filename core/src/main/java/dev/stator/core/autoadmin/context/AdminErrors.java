@@ -1,6 +1,5 @@
 package dev.stator.core.autoadmin.context;
 
-import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.autoadmin.records.StreamResource;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.NodeRole;
@@ -50,11 +49,6 @@ public final class AdminErrors {
                     "Subscriber limit exceeded: Only "
                             + MAX_TABLES_CHANGING
                             + " tables can be created, updated, or deleted simultaneously");
-    public static final ApiError TOO_MANY_RESTORES =
-            new ApiError.LimitExceeded(
-                    "Subscriber limit exceeded: Only "
-                            + JobList.UNFINISHED_MAX
-                            + " restore operations can be performed simultaneously");
 
     public static final ApiError TOO_MANY_TABLES =
             new ApiError.LimitExceeded(

@@ -2,6 +2,7 @@ package dev.stator.core.autoadmin.disaster;
 
 import dev.stator.core.autoadmin.backups.BackupAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.AdminErrors;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.context.OldArchivePort.OldTable;
 import dev.stator.core.autoadmin.context.OldArchivePort.Plan;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -46,6 +48,8 @@ public final class DisasterAdmin {
     private static final ApiError NO_ARCHIVE =
             new ApiError.Validation(
                     "The cluster has no archive: set the key 'archive' in the configuration of its nodes. They read the old archive with the same endpoint, credentials and key file");
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final AdminContext context;
     private final TableAdmin tables;
@@ -205,16 +209,30 @@ public final class DisasterAdmin {
         }
         Consumer<AdminResponse> then =
                 response -> {
-                    if (response instanceof AdminResponse.Failed(ApiError error)) {
+                    if (response instanceof AdminResponse.Failed(ApiError error)
+                            && !mayPass(error)) {
                         attempts.replace(entry.key(), entry.in(State.FAILED, error.message()));
+                    } else if (response instanceof AdminResponse.Failed
+                            || response instanceof AdminResponse.NotLeader) {
+                        // The command begins the entry again when it is ready.
+                        context.after(
+                                RETRY_NANOS,
+                                () -> attempts.replace(entry.key(), entry.in(State.READY, "")));
                     } else {
                         attempts.remove(entry.key());
                     }
                 };
         switch (planned) {
-            case OldTable(var _, TableRecord old) -> tables.create(creationOf(old, summary), then);
+            case OldTable(var _, TableRecord old) ->
+                    tables.createForOperator(creationOf(old, summary), then);
             case OldArchivePort.OldBackup(var _, Backup backup) -> backups.adopt(backup, then);
         }
+    }
+
+    private static boolean mayPass(ApiError error) {
+        return error instanceof ApiError.Throttling
+                || error instanceof ApiError.InternalServerError
+                || error.equals(AdminErrors.TOO_MANY_CHANGING);
     }
 
     private AdminRequest.CreateTable creationOf(TableRecord old, Summary summary) {

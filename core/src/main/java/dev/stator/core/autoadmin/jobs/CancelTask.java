@@ -46,7 +46,7 @@ final class CancelTask extends ClientTask {
             records()
                     .replace(
                             before,
-                            before.with(List.of(cancelled)),
+                            before.with(List.of(cancelled), _ -> true),
                             commit -> written(commit, cancelled));
         }
     }

@@ -11,11 +11,14 @@ import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.jobs.JobWorker.Report;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -31,10 +34,24 @@ public final class JobAdmin {
     /** How often the progress of jobs is stored. At most so much work is repeated after a crash. */
     static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /**
+     * The list is one item of at most 400 KB. Beyond this size, checkpoints that would grow it are
+     * left out.
+     */
+    private static final int CHECKPOINTS_BYTES_MAX = 256 << 10;
+
+    /** Beyond this size, new jobs wait. */
+    private static final int BEGINNINGS_BYTES_MAX = 320 << 10;
+
+    /** Beyond this size, the ends of jobs wait until earlier ones have left the list. */
+    private static final int ENDS_BYTES_MAX = 384 << 10;
+
     private final AdminContext context;
     private final JobWorker worker;
     private final ArchiveAdmin archive;
     private final List<JobKind> kinds;
+    private final Attempts attempts = new Attempts();
+    private final Map<Long, Report> reports = new TreeMap<>();
     private List<JobOrder> assigned = List.of();
     private long checkpointedNanos;
     private boolean writing;
@@ -59,7 +76,8 @@ public final class JobAdmin {
     }
 
     private AdminResponse list() {
-        List<Job> jobs = stored().with(changes(true)).jobs();
+        readReports();
+        List<Job> jobs = stored().with(changes(true), this::isNeeded).jobs();
         return new AdminResponse.Jobs(jobs.stream().map(this::described).toList());
     }
 
@@ -91,6 +109,7 @@ public final class JobAdmin {
             return;
         }
         kinds.forEach(JobKind::tick);
+        readReports();
         List<JobOrder> orders = new ArrayList<>();
         for (Job job : stored().jobs()) {
             if (job.hasEnded()) {
@@ -98,8 +117,14 @@ public final class JobAdmin {
             } else {
                 kindOf(job)
                         .task(job)
-                        .ifPresent(
-                                task -> orders.add(new JobOrder(job.id(), task, job.progress())));
+                        .ifPresent(task ->
+                                orders.add(
+                                        new JobOrder(
+                                                job.id(),
+                                                job.subject().accountId(),
+                                                task,
+                                                job.progress(),
+                                                true)));
                 report(job)
                         .filter(report ->
                                 report.state() == JobWorker.State.DONE
@@ -107,12 +132,72 @@ public final class JobAdmin {
                         .ifPresent(_ -> kindOf(job).taskDone(job));
             }
         }
-        assign(orders);
-
-        if (!writing && !changes(isCheckpointDue()).isEmpty()) {
+        assign(
+                context.records().level() < FeatureLevel.JOB_BOUNDS
+                        ? orders
+                        : attempts.admit(orders, reports, stored(), writing));
+        if (!writing && differs(next(fitting(changes(isCheckpointDue()))))) {
             writing = true;
             context.tasks().submit(new WriteTask());
         }
+    }
+
+    private void readReports() {
+        reports.clear();
+        worker.reports().forEach(report -> reports.put(report.id(), report));
+    }
+
+    private JobList next(List<Job> changes) {
+        JobList list = stored().with(changes, this::isNeeded);
+        return list.withAttempts(attempts.counts(list));
+    }
+
+    private boolean differs(JobList next) {
+        return !next.jobs().equals(stored().jobs()) || !next.attempts().equals(stored().attempts());
+    }
+
+    /** Returns whether the table or the transfer of an ended job has yet to follow it. */
+    private boolean isNeeded(Job job) {
+        return !kindOf(job).isDone(job)
+                || (job.subject() instanceof Job.Transferring
+                        && (!context.records().transfers().isLoaded()
+                                || context.records()
+                                        .transfers()
+                                        .find(job.id())
+                                        .filter(transfer -> !transfer.hasEnded())
+                                        .isPresent()));
+    }
+
+    /**
+     * Returns the changes for which the list has room. Only hundreds of long names and keys fill
+     * it.
+     */
+    private List<Job> fitting(List<Job> changes) {
+        List<Job> fitting = new ArrayList<>();
+        int bytes =
+                changes.isEmpty() ? 0 : stored().jobs().stream().mapToInt(JobAdmin::sizeOf).sum();
+        for (Job job : changes) {
+            Optional<Job> before = stored().find(job.id());
+            int growth = sizeOf(job) - before.map(JobAdmin::sizeOf).orElse(0);
+            boolean ends =
+                    job.hasEnded()
+                            || report(job)
+                                    .filter(report -> report.state() == JobWorker.State.DONE)
+                                    .isPresent();
+            int bytesMax =
+                    ends
+                            ? ENDS_BYTES_MAX
+                            : before.isEmpty() ? BEGINNINGS_BYTES_MAX : CHECKPOINTS_BYTES_MAX;
+            if (growth <= 0 || bytes + growth <= bytesMax) {
+                fitting.add(job);
+                bytes += growth;
+            }
+        }
+        return fitting;
+    }
+
+    private static int sizeOf(Job job) {
+        return JobList.encoded(job).size();
     }
 
     private void assign(List<JobOrder> orders) {
@@ -146,6 +231,9 @@ public final class JobAdmin {
         if (kindOf(job).isDone(job)) {
             return job.ended(Job.State.DONE, "", context.wallMillis());
         }
+        if (attempts.areUsedUp(job.id(), stored())) {
+            return job.ended(Job.State.FAILED, Attempts.FAILURE, context.wallMillis());
+        }
         return report(job)
                 .map(report ->
                         switch (report.state()) {
@@ -163,12 +251,7 @@ public final class JobAdmin {
 
     /** Returns the worker's report of a job for which it still has something to do. */
     private Optional<Report> report(Job job) {
-        return kindOf(job)
-                .task(job)
-                .flatMap(_ ->
-                        worker.reports().stream()
-                                .filter(report -> report.id() == job.id())
-                                .findFirst());
+        return kindOf(job).task(job).flatMap(_ -> Optional.ofNullable(reports.get(job.id())));
     }
 
     private JobKind kindOf(Job job) {
@@ -194,15 +277,17 @@ public final class JobAdmin {
         @Override
         public void start() {
             JobList before = stored();
-            List<Job> changes = changes(true);
-            if (changes.isEmpty()) {
+            readReports();
+            List<Job> changes = fitting(changes(true));
+            JobList after = next(changes);
+            if (!differs(after)) {
                 end();
                 return;
             }
             context.records()
                     .replace(
                             before,
-                            before.with(changes),
+                            after,
                             commit -> {
                                 if (commit != Commit.DONE) {
                                     context.reload(this::start);

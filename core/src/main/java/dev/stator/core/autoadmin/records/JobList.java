@@ -10,33 +10,32 @@ import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The unfinished jobs and those that have ended lately, as one item of the system group holds them.
  *
  * @param version rises with every change; zero if there is no item
  * @param jobs in the order of their identifiers
+ * @param attempts by job, how many tenures in a row have begun it and stored no progress; without
+ *     zeros
  */
-public record JobList(long version, List<Job> jobs) {
-    public static final JobList NONE = new JobList(0, List.of());
+public record JobList(long version, List<Job> jobs, SortedMap<Long, Integer> attempts) {
+    public static final JobList NONE = new JobList(0, List.of(), new TreeMap<>());
 
-    /** The default quota of DynamoDB for concurrent restores. */
-    public static final int UNFINISHED_MAX = 50;
-
-    /**
-     * How many ended jobs are kept. With the unfinished ones and their checkpoints they fit an
-     * item.
-     */
-    static final int ENDED_MAX = 50;
+    /** How many ended jobs are kept. */
+    public static final int ENDED_MAX = 50;
 
     private static final AttributeValue.S KIND = new AttributeValue.S("jobs");
     private static final AttributeValue.S CLUSTER = new AttributeValue.S("cluster");
     private static final String JOBS = "Jobs";
+    private static final String ATTEMPTS = "Attempts";
 
     static final RecordFormat<JobList> FORMAT =
             new RecordFormat<>(
@@ -48,6 +47,7 @@ public record JobList(long version, List<Job> jobs) {
 
     public JobList {
         jobs = List.copyOf(jobs);
+        attempts = Collections.unmodifiableSortedMap(new TreeMap<>(attempts));
     }
 
     public Optional<Job> find(long id) {
@@ -60,9 +60,12 @@ public record JobList(long version, List<Job> jobs) {
     }
 
     /**
-     * Returns the next version, with these jobs added or replaced. Those that ended first give way.
+     * Returns the next version, with these jobs added or replaced.
+     *
+     * @param isNeeded tells the ended jobs whose end has not taken effect yet. Of the others, those
+     *     that ended first give way
      */
-    public JobList with(List<Job> changed) {
+    public JobList with(List<Job> changed, Predicate<Job> isNeeded) {
         SortedMap<Long, Job> all = new TreeMap<>();
         jobs.forEach(job -> all.put(job.id(), job));
         changed.forEach(job -> all.put(job.id(), job));
@@ -70,22 +73,41 @@ public record JobList(long version, List<Job> jobs) {
                 .filter(Job::hasEnded)
                 .sorted(Comparator.comparingLong(Job::endedMillis).reversed())
                 .skip(ENDED_MAX)
+                .filter(isNeeded.negate())
                 .toList()
                 .forEach(job -> all.remove(job.id()));
-        return new JobList(version + 1, List.copyOf(all.values()));
+        return new JobList(version + 1, List.copyOf(all.values()), attempts);
+    }
+
+    public JobList withAttempts(SortedMap<Long, Integer> counts) {
+        return new JobList(version, jobs, counts);
+    }
+
+    /** Returns the bytes that a job takes in the item. */
+    public static Bytes encoded(Job job) {
+        BinaryWriter out = new BinaryWriter();
+        Job.write(out, job);
+        return out.toBytes();
     }
 
     private Item encode(String writeId) {
         List<AttributeValue> encoded = new ArrayList<>();
         for (Job job : jobs) {
-            BinaryWriter writer = new BinaryWriter();
-            Job.write(writer, job);
-            encoded.add(new AttributeValue.B(writer.toBytes()));
+            encoded.add(new AttributeValue.B(encoded(job)));
         }
         AttributesBuilder item = new AttributesBuilder();
         item.put(SystemItems.PARTITION_KEY, KIND);
         item.put(SystemItems.SORT_KEY, CLUSTER);
         item.put(JOBS, new AttributeValue.L(encoded));
+        if (!attempts.isEmpty()) {
+            BinaryWriter writer = new BinaryWriter();
+            writer.writeVarint(attempts.size());
+            attempts.forEach((id, count) -> {
+                writer.writeVarint(id);
+                writer.writeByte(count);
+            });
+            item.put(ATTEMPTS, new AttributeValue.B(writer.toBytes()));
+        }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
         item.put(SystemItems.WRITE_ID, new AttributeValue.S(writeId));
         return item.toItem();
@@ -101,6 +123,14 @@ public record JobList(long version, List<Job> jobs) {
             jobs.add(Job.read(reader));
             reader.expectEnd();
         }
-        return new JobList(SystemItems.number(item, SystemItems.RECORD_VERSION), jobs);
+        SortedMap<Long, Integer> attempts = new TreeMap<>();
+        if (item.get(ATTEMPTS) instanceof AttributeValue.B(Bytes bytes)) {
+            BinaryReader reader = new BinaryReader(bytes);
+            for (long left = reader.readVarint(); left > 0; left--) {
+                attempts.put(reader.readVarint(), reader.readByte());
+            }
+            reader.expectEnd();
+        }
+        return new JobList(SystemItems.number(item, SystemItems.RECORD_VERSION), jobs, attempts);
     }
 }

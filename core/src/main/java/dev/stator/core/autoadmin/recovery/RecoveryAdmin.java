@@ -177,12 +177,13 @@ public final class RecoveryAdmin {
                             ? times.presentOrLatest(context.wallMillis())
                             : times.latestMillis();
             long atMillis = request.atMillis().orElse(untilMillis);
-            begin(
-                    source,
-                    request.target(),
-                    atMillis,
-                    refusal(source, times, atMillis, untilMillis),
-                    reply);
+            creation(
+                            source,
+                            request.target(),
+                            atMillis,
+                            refusal(source, times, atMillis, untilMillis),
+                            reply)
+                    .ifPresent(create -> tables.create(create, reply));
         }
     }
 
@@ -237,12 +238,13 @@ public final class RecoveryAdmin {
                             request.atMillis(),
                             isArchived ? times.presentOrLatest(nowMillis) : times.latestMillis());
         }
-        begin(
-                source,
-                RestoredTables.copyOf(source, request.targetName(), nowMillis),
-                request.atMillis(),
-                refusal,
-                reply);
+        creation(
+                        source,
+                        RestoredTables.copyOf(source, request.targetName(), nowMillis),
+                        request.atMillis(),
+                        refusal,
+                        reply)
+                .ifPresent(create -> tables.createForOperator(create, reply));
     }
 
     /**
@@ -269,7 +271,8 @@ public final class RecoveryAdmin {
                                 : Optional.empty());
     }
 
-    private void begin(
+    /** Returns the request that creates the target, or replies with the refusal. */
+    private Optional<AdminRequest.CreateTable> creation(
             TableDescriptor source,
             TableDescriptor target,
             long atMillis,
@@ -277,12 +280,11 @@ public final class RecoveryAdmin {
             Consumer<AdminResponse> reply) {
         if (refusal.isPresent()) {
             reply.accept(new AdminResponse.Failed(refusal.get()));
-            return;
+            return Optional.empty();
         }
         Restore restore = new Restore(source.id(), source.name(), atMillis, Restore.Phase.LOADING);
-        tables.create(
+        return Optional.of(
                 new AdminRequest.CreateTable(
-                        target.withSettings(target.settings().withRestore(restore))),
-                reply);
+                        target.withSettings(target.settings().withRestore(restore))));
     }
 }

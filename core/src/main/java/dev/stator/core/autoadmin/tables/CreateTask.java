@@ -2,8 +2,8 @@ package dev.stator.core.autoadmin.tables;
 
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.AdminErrors;
+import dev.stator.core.autoadmin.context.JobQuota;
 import dev.stator.core.autoadmin.records.Commit;
-import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.autoadmin.records.ResourcePolicy;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.AdminMessage.AdminRequest.CreateTable;
@@ -25,15 +25,18 @@ import java.util.function.Consumer;
 final class CreateTask extends TableTask {
     private final TableDescriptor wanted;
     private final Optional<String> policy;
+    private final boolean isOfOperator;
 
     CreateTask(
             AdminContext context,
             TableWorks works,
             CreateTable request,
+            boolean isOfOperator,
             Consumer<AdminResponse> reply) {
         super(context, works, reply);
         this.wanted = request.table();
         this.policy = request.policy();
+        this.isOfOperator = isOfOperator;
     }
 
     @Override
@@ -60,8 +63,9 @@ final class CreateTask extends TableTask {
         if (existing.isPresent()) {
             return Optional.of(nameTaken(existing.get()));
         }
-        if (wanted.isRestoring() && restores() >= JobList.UNFINISHED_MAX) {
-            return Optional.of(AdminErrors.TOO_MANY_RESTORES);
+        Optional<ApiError> tooMany = wanted.isRestoring() ? tooManyRestores() : Optional.empty();
+        if (tooMany.isPresent()) {
+            return tooMany;
         }
         if (wanted.settings().stream() != null && records().level() < FeatureLevel.STREAMS) {
             return Optional.of(FeatureLevel.NO_STREAMS_YET);
@@ -94,8 +98,15 @@ final class CreateTask extends TableTask {
                 : AdminErrors.exists(wanted.name());
     }
 
-    private long restores() {
-        return tables().all().stream().filter(record -> record.table().isRestoring()).count();
+    private Optional<ApiError> tooManyRestores() {
+        return JobQuota.RESTORES.refusal(
+                tables().all().stream()
+                        .map(TableRecord::table)
+                        .filter(TableDescriptor::isRestoring)
+                        .map(TableDescriptor::accountId)
+                        .toList(),
+                isOfOperator ? Optional.empty() : Optional.of(wanted.accountId()),
+                records().level());
     }
 
     private void counted(Commit commit, TableDescriptor placed) {

@@ -53,7 +53,12 @@ public final class TableAdmin {
     }
 
     public void create(AdminRequest.CreateTable request, Consumer<AdminResponse> reply) {
-        context.submit(new CreateTask(context, works, request, reply), reply);
+        context.submit(new CreateTask(context, works, request, false, reply), reply);
+    }
+
+    /** Creates the target of a restore that its account's quota of jobs does not bound. */
+    public void createForOperator(AdminRequest.CreateTable request, Consumer<AdminResponse> reply) {
+        context.submit(new CreateTask(context, works, request, true, reply), reply);
     }
 
     public void update(AdminRequest.UpdateTable request, Consumer<AdminResponse> reply) {

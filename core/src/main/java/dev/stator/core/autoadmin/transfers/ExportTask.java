@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.transfers;
 
 import dev.stator.core.autoadmin.context.AdminContext;
+import dev.stator.core.autoadmin.context.JobQuota;
 import dev.stator.core.autoadmin.records.Commit;
 import dev.stator.core.autoadmin.records.Counters;
 import dev.stator.core.autoadmin.records.TableRecord;
@@ -10,15 +11,12 @@ import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableStatus;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Begins an export (API reference, ExportTableToPointInTime). */
 final class ExportTask extends StartTask {
-    /**
-     * With their checkpoints, the jobs of so many exports fit the list of jobs beside all others.
-     */
-    static final int UNFINISHED_MAX = 16;
 
     private final AdminRequest.StartTransfer request;
     private final ExportTimes times;
@@ -67,18 +65,16 @@ final class ExportTask extends StartTask {
             return Optional.of(
                     new ApiError.TableNotFound("Table not found: " + export.table().name()));
         }
-        long unfinished =
+        List<String> unfinished =
                 records().transfers().unfinished().stream()
                         .filter(other -> other.spec().kind() == TransferSpec.Kind.EXPORT)
-                        .count();
+                        .map(other -> other.table().accountId())
+                        .toList();
         return times.refusal(export, source.table())
                 .or(() ->
-                        unfinished < UNFINISHED_MAX
-                                ? Optional.empty()
-                                : Optional.of(
-                                        new ApiError.LimitExceeded(
-                                                "Subscriber limit exceeded: Only "
-                                                        + UNFINISHED_MAX
-                                                        + " exports can be in progress at once")));
+                        JobQuota.EXPORTS.refusal(
+                                unfinished,
+                                Optional.of(export.table().accountId()),
+                                records().level()));
     }
 }

@@ -7,6 +7,9 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.context.EpochCheck;
+import dev.stator.core.autoadmin.context.JobQuota;
+import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.records.JobList;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.tables.IndexWorkTest;
@@ -20,10 +23,12 @@ import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.Job;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
@@ -325,15 +330,20 @@ class RestoreJobTest {
 
     @Test
     void restoresAreBoundedInNumber() {
-        for (int i = 0; i < JobList.UNFINISHED_MAX; i++) {
+        for (int i = 0; i < JobQuota.RESTORES.perAccount(); i++) {
             world.begin(restore(TARGET + i, enabledMillis));
             world.run(20);
         }
         world.run(1_000);
 
-        assertThat(node(NODE_A).orders).hasSize(JobList.UNFINISHED_MAX);
+        assertThat(node(NODE_A).orders).hasSize(JobQuota.RESTORES.perAccount());
         assertThat(refused(restore(TARGET, enabledMillis)))
                 .isInstanceOf(ApiError.LimitExceeded.class);
+        assertThat(
+                        world.ask(
+                                new AdminRequest.RestoreArchivedTable(
+                                        ACCOUNT, SOURCE, TARGET, enabledMillis)))
+                .isInstanceOf(AdminResponse.Table.class);
     }
 
     @Test
@@ -347,5 +357,165 @@ class RestoreJobTest {
         assertThat(refused(restore(TARGET, enabledMillis)).message()).contains("'archive'");
         assertThat(world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0)))
                 .isEqualTo(AdminResponse.Recovery.DISABLED);
+    }
+
+    @Test
+    void aThrottledTableOfALostClusterIsBegunAgain() {
+        ClusterRestore.Entry entry =
+                new ClusterRestore.Entry(
+                        "key",
+                        ACCOUNT,
+                        SOURCE,
+                        Optional.empty(),
+                        0,
+                        ClusterRestore.State.READY,
+                        "");
+        OldArchivePort.Plan plan =
+                new OldArchivePort.Plan(
+                        new ClusterRestore.Summary(
+                                new OldEpoch("place", "lost", 1), 1, 1, List.of(), List.of()),
+                        List.of(new OldArchivePort.OldTable(entry, record(SOURCE))));
+        world.host(NODE_A).oldArchives =
+                Optional.of(
+                        new OldArchivePort() {
+                            @Override
+                            public Survey survey(ClusterRestore.Query query) {
+                                return plan;
+                            }
+
+                            @Override
+                            public Map<EpochCheck.Id, EpochCheck> check(
+                                    List<EpochCheck.Order> orders, long demand) {
+                                return Map.of();
+                            }
+                        });
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(6_000);
+
+        world.faults = new SmallWorld.Faults(0, 0, 0, 50);
+        for (int i = 0; i < 100; i++) {
+            world.begin(new AdminRequest.CreateTable(wanted("crowd" + i)));
+        }
+        world.run(60);
+        restoreCluster("key");
+        world.run(5_000);
+        world.faults = new SmallWorld.Faults(0, 0, 0, 1);
+
+        assertThat(restoreCluster()).isEqualTo(ClusterRestore.State.READY);
+        restoreCluster("key");
+        world.run(2_000);
+        assertThat(record(SOURCE).table().isRestoring()).isTrue();
+    }
+
+    private ClusterRestore.State restoreCluster(String... begin) {
+        ClusterRestore.Query query =
+                new ClusterRestore.Query(
+                        1,
+                        "place",
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        false);
+        var plan =
+                (AdminResponse.ClusterPlan)
+                        world.ask(new AdminRequest.RestoreCluster(query, 0, List.of(begin)));
+        return ((ClusterRestore.Page) plan.answer()).entries().getFirst().state();
+    }
+
+    private ScriptedNode nextTenure(int number) {
+        NodeId leader = number % 2 == 0 ? NODE_B : NODE_A;
+        world.lead(leader);
+        world.run(2_000);
+        return node(leader);
+    }
+
+    @Test
+    void aJobThatEndsEachTenureFailsAndTheOneBesideItDoesNot() {
+        begin();
+        long fatal = job().id();
+        world.ask(restore("beside", enabledMillis));
+        int begun = 1;
+        for (int tenure = 0; tenure < 2 * Attempts.MAX; tenure++) {
+            ScriptedNode leader = nextTenure(tenure);
+            if (leader.orders.stream().noneMatch(order -> order.id() == fatal)) {
+                leader.report(
+                        JobWorker.State.RUNNING, new JobProgress(HALF.after(), tenure, 0), "");
+                world.run(500);
+            }
+            begun += leader.orders.stream().anyMatch(order -> order.id() == fatal) ? 1 : 0;
+        }
+
+        assertThat(begun).isEqualTo(Attempts.MAX);
+        assertThat(((AdminResponse.Jobs) world.ask(new AdminRequest.ListJobs())).jobs())
+                .extracting(Job::detail)
+                .containsExactly(Attempts.FAILURE, "loading items");
+    }
+
+    @Test
+    void tenuresInWhichAJobWaitsDoNotCount() {
+        begin();
+        for (int tenure = 0; tenure < 2 * Attempts.MAX; tenure++) {
+            ScriptedNode leader = nextTenure(tenure);
+            leader.report(JobWorker.State.WAITING, JobProgress.NONE, "the store is away");
+            world.run(500);
+            assertThat(leader.orders).extracting(JobOrder::isCounted).containsExactly(false);
+        }
+
+        node(NODE_A).report(JobWorker.State.RUNNING, JobProgress.NONE, "");
+        world.run(500);
+        assertThat(node(NODE_A).orders).extracting(JobOrder::isCounted).containsExactly(true);
+    }
+
+    @Test
+    void theWorkerGetsAJobOnlyWhenItsCountIsStored() {
+        begin();
+        List<JobOrder> orders = node(NODE_A).orders;
+        JobList list = JobList.NONE.with(List.of(job()), _ -> true);
+        Attempts attempts = new Attempts();
+
+        assertThat(attempts.admit(orders, Map.of(), list, false)).isEmpty();
+        assertThat(attempts.admit(orders, Map.of(), list, false)).isEmpty();
+        assertThat(
+                        attempts.admit(
+                                orders, Map.of(), list.withAttempts(attempts.counts(list)), false))
+                .isEqualTo(orders);
+    }
+
+    @Test
+    void moreJobsThanFitWithTheirCheckpointsAllEnd() {
+        for (int i = 0; i < 210; i++) {
+            world.begin(
+                    new AdminRequest.RestoreArchivedTable(
+                            ACCOUNT, SOURCE, TARGET + i, enabledMillis));
+            world.run(20);
+        }
+        world.run(1_000);
+        ScriptedNode node = node(NODE_A);
+        JobProgress far =
+                new JobProgress(
+                        Optional.of(PlacementKey.of(new AttributeValue.S("k".repeat(2_000)))),
+                        1,
+                        1);
+        node.reports =
+                node.orders.stream()
+                        .map(order ->
+                                new JobWorker.Report(order.id(), JobWorker.State.RUNNING, far, ""))
+                        .toList();
+        world.run(3_000);
+        assertThat(node.orders)
+                .hasSize(210)
+                .filteredOn(order -> order.from().equals(far))
+                .hasSizeBetween(100, 130);
+
+        node.reports =
+                node.orders.stream()
+                        .map(order ->
+                                new JobWorker.Report(order.id(), JobWorker.State.DONE, far, ""))
+                        .toList();
+        world.run(10_000);
+        assertThat(((AdminResponse.Jobs) world.ask(new AdminRequest.ListJobs())).jobs())
+                .hasSize(JobList.ENDED_MAX)
+                .allMatch(job -> job.state() == Job.State.DONE);
     }
 }

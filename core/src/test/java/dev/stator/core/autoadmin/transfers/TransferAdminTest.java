@@ -7,6 +7,7 @@ import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.core.autoadmin.SmallWorld;
+import dev.stator.core.autoadmin.context.JobQuota;
 import dev.stator.core.autoadmin.jobs.ScriptedNode;
 import dev.stator.core.jobs.FileProgress;
 import dev.stator.core.jobs.JobOrder;
@@ -176,7 +177,7 @@ class TransferAdminTest {
     @Test
     void exportsAreBoundedAndCanBeCancelled() {
         Transfer first = only(export(Optional.empty()));
-        for (int i = 1; i < ExportTask.UNFINISHED_MAX; i++) {
+        for (int i = 1; i < JobQuota.EXPORTS.perAccount(); i++) {
             export(Optional.empty());
         }
         assertThat(errorOf(export(Optional.empty()))).isInstanceOf(ApiError.LimitExceeded.class);

@@ -10,60 +10,57 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The worker of jobs. It has one {@link JobRun} at a time, so its memory does not depend on the
- * number or the size of jobs. The jobs take turns, and a small restore does not wait for the end of
- * a large one.
+ * The worker of jobs. It decides which job takes a step, and an executor runs the steps, so a job
+ * that blocks in its store holds up no other.
  *
- * <p>Auto-admin calls {@link #assign} and {@link #reports}. Another thread calls {@link #step},
- * which may block.
+ * <p>A job holds memory only while it has a slot. Restores, exports and imports each have their own
+ * slots, and no account gets the last one. A job whose bucket does not answer takes none. Where
+ * slots are short, the jobs take turns.
+ *
+ * <p>Auto-admin calls {@link #assign} and {@link #reports}. Another thread calls {@link #step}.
  */
 public final class ArchiveWorker implements JobWorker {
-    /** How long a job runs while another one is ready. */
+    /** How long a job keeps a slot that another one needs. */
     static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** How many reads of single items may wait. */
     static final int LOOKUPS_MAX = 16;
 
-    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);
-    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    /** Runs are opened one after the other, unless one takes longer than this. */
+    static final long OPENING_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** An assigned job. But for its report, only the stepping thread uses it. */
-    private static final class Assigned {
-        final JobOrder order;
-        volatile Report report;
-        long retryNanos;
-        long dueNanos;
-
-        Assigned(JobOrder order, long nowNanos) {
-            this.order = order;
-            this.report = new Report(order.id(), State.RUNNING, order.from(), "");
-            this.dueNanos = nowNanos;
-        }
-
-        boolean hasEnded() {
-            return report.state() == State.DONE || report.state() == State.FAILED;
-        }
-
-        void tell(State state, JobProgress progress, String reason) {
-            report = new Report(order.id(), state, progress, reason);
-        }
+    /**
+     * How many jobs run at once.
+     *
+     * @param executor runs each step without waiting for another one, and then wakes the worker
+     * @param slots for each kind of job; at least two
+     */
+    public record Concurrency(Executor executor, int slots) {
+        /** Runs all steps within {@link ArchiveWorker#step}. */
+        public static final Concurrency NONE = new Concurrency(Runnable::run, 2);
     }
 
-    private record Turn(Assigned job, JobRun run, long beganNanos) {}
+    private record Turn(AssignedJob job, long beganNanos) {}
 
     private record Lookup(
             TableMoment moment, PlacementKey key, AtomicReference<Optional<Found>> found) {}
@@ -72,8 +69,19 @@ public final class ArchiveWorker implements JobWorker {
     private final ItemSource source;
     private final JobRun.Opener others;
     private final JobRun.Surroundings surroundings;
-    private volatile List<Assigned> jobs = List.of();
-    private @Nullable Turn turn;
+    private final Concurrency concurrency;
+
+    /** The jobs that have slots. */
+    private final List<Turn> turns = new CopyOnWriteArrayList<>();
+
+    /** The number of each account's latest turn. The account with the lowest gets the next one. */
+    private final Map<String, Long> lastTurns = new TreeMap<>();
+
+    private long turnsBegun;
+
+    private volatile List<AssignedJob> jobs = List.of();
+    private volatile boolean isLookingUp;
+    private @Nullable Turn opening;
 
     /**
      * @param clock monotonic nanoseconds; any thread may read it
@@ -88,6 +96,15 @@ public final class ArchiveWorker implements JobWorker {
      */
     public ArchiveWorker(
             ItemSource source, JobRun.Opener others, JobRun.Surroundings surroundings) {
+        this(source, others, surroundings, Concurrency.NONE);
+    }
+
+    public ArchiveWorker(
+            ItemSource source,
+            JobRun.Opener others,
+            JobRun.Surroundings surroundings,
+            Concurrency concurrency) {
+        this.concurrency = concurrency;
         this.source = source;
         this.others = others;
         this.surroundings = surroundings;
@@ -105,17 +122,31 @@ public final class ArchiveWorker implements JobWorker {
         surroundings.wake().run();
     }
 
-    private Assigned assigned(JobOrder order) {
-        return jobs.stream()
-                .filter(job ->
-                        job.order.id() == order.id() && job.order.task().equals(order.task()))
-                .findFirst()
-                .orElseGet(() -> new Assigned(order, nowNanos()));
+    private AssignedJob assigned(JobOrder order) {
+        for (AssignedJob job : jobs) {
+            if (job.order().id() == order.id() && job.order().task().equals(order.task())) {
+                job.obey(order);
+                return job;
+            }
+        }
+        return new AssignedJob(order, this::open, surroundings);
     }
 
     @Override
     public List<Report> reports() {
-        return jobs.stream().map(job -> job.report).toList();
+        return jobs.stream().map(this::reportOf).toList();
+    }
+
+    /** A job also waits while the slots that it could get belong to jobs that wait. */
+    private Report reportOf(AssignedJob job) {
+        Report own = job.report();
+        if (own.state() != State.RUNNING
+                || turns.stream().anyMatch(turn -> turn.job().equals(job))
+                || hasRoom(job, holder -> holder.report().state() == State.WAITING)) {
+            return own;
+        }
+        return new Report(
+                own.id(), State.WAITING, own.progress(), "the jobs before it are waiting");
     }
 
     @Override
@@ -135,101 +166,119 @@ public final class ArchiveWorker implements JobWorker {
                             .next();
             return new Found(Optional.ofNullable(entry).map(found -> found.item().item()), "");
         } catch (IOException | MalformedEncodingException e) {
-            return new Found(Optional.empty(), reasonOf(e));
+            return new Found(Optional.empty(), AssignedJob.reasonOf(e));
         }
-    }
-
-    private static String reasonOf(Exception e) {
-        return Objects.requireNonNullElse(e.getMessage(), e.toString());
     }
 
     private long nowNanos() {
         return surroundings.clock().getAsLong();
     }
 
-    /** Does a bounded piece of work, and returns the milliseconds until the next step is due. */
+    /** Begins the steps that are due, and returns the milliseconds until the next call is. */
     public long step() {
-        Lookup lookup = lookups.poll();
-        if (lookup != null) {
-            lookup.found().set(Optional.of(read(lookup)));
-            return 0;
+        long waitNanos = beginLookup() ? 0 : IDLE_NANOS;
+        List<AssignedJob> present = jobs;
+        for (Turn turn : List.copyOf(turns)) {
+            AssignedJob job = turn.job();
+            if (!job.isBusy() && (!job.isOpen() || !present.contains(job))) {
+                job.close();
+                turns.remove(turn);
+            }
         }
-        if (turn != null && !jobs.contains(turn.job())) {
-            endTurn();
+        long nowNanos = nowNanos();
+        List<AssignedJob> due = new ArrayList<>();
+        for (AssignedJob job : present) {
+            long dueInNanos = job.isReady() ? job.dueInNanos(nowNanos) : IDLE_NANOS;
+            if (dueInNanos <= 0) {
+                due.add(job);
+            } else {
+                waitNanos = Math.min(waitNanos, dueInNanos);
+            }
         }
-        Assigned job = turn != null ? turn.job() : next().orElse(null);
-        long waitNanos = job == null ? IDLE_NANOS : turn != null ? 0 : job.dueNanos - nowNanos();
-        if (job != null && waitNanos <= 0) {
-            waitNanos = attempt(job);
+        List<Turn> running = turns.stream().filter(turn -> due.contains(turn.job())).toList();
+        running.forEach(turn -> due.remove(turn.job()));
+        due.sort(
+                Comparator.comparingLong((AssignedJob job) ->
+                                lastTurns.getOrDefault(job.order().accountId(), 0L))
+                        .thenComparingLong(job -> job.dueInNanos(nowNanos)));
+        List<AssignedJob> queued = new ArrayList<>();
+        for (AssignedJob job : due) {
+            if (hasRoom(job, _ -> true)) {
+                waitNanos = Math.min(waitNanos, admit(job, nowNanos));
+            } else {
+                queued.add(job);
+            }
+        }
+        for (Turn turn : running) {
+            boolean isOver =
+                    nowNanos - turn.beganNanos() >= TURN_NANOS
+                            && queued.stream()
+                                    .anyMatch(job ->
+                                            hasRoom(job, holder -> !holder.equals(turn.job())));
+            concurrency.executor().execute(turn.job().nextStep(isOver));
+            waitNanos = 0;
         }
         return Math.ceilDiv(waitNanos, TimeUnit.MILLISECONDS.toNanos(1));
     }
 
-    /** Returns the job that has been due the longest, or will be first. */
-    private Optional<Assigned> next() {
-        long nowNanos = nowNanos();
-        return jobs.stream()
-                .filter(job -> !job.hasEnded())
-                .min(Comparator.comparingLong(job -> job.dueNanos - nowNanos));
+    private boolean beginLookup() {
+        Lookup lookup = isLookingUp ? null : lookups.poll();
+        if (lookup != null) {
+            isLookingUp = true;
+            concurrency
+                    .executor()
+                    .execute(() -> {
+                        lookup.found().set(Optional.of(read(lookup)));
+                        isLookingUp = false;
+                    });
+        }
+        return lookup != null;
     }
 
-    private long attempt(Assigned job) {
-        try {
-            if (turn == null) {
-                turn = new Turn(job, runOf(job), nowNanos());
-            }
-            return advance(turn);
-        } catch (JobFailedException e) {
-            job.tell(State.FAILED, job.report.progress(), reasonOf(e));
-        } catch (RuntimeException e) {
-            // The job would move to the next node, and stop that one too.
-            job.tell(State.FAILED, job.report.progress(), e.toString());
-        } catch (IOException e) {
-            job.tell(State.WAITING, job.report.progress(), reasonOf(e));
-            job.retryNanos = Math.clamp(job.retryNanos * 3 / 2, RETRY_NANOS_MIN, RETRY_NANOS_MAX);
-            job.dueNanos = nowNanos() + job.retryNanos;
+    /**
+     * Opens the job's run, or gives an open one a slot. Returns how long the job must wait for
+     * that.
+     */
+    private long admit(AssignedJob job, long nowNanos) {
+        if (job.isOpen()) {
+            turns.add(new Turn(job, nowNanos));
+            lastTurns.put(job.order().accountId(), ++turnsBegun);
+            lastTurns
+                    .keySet()
+                    .retainAll(jobs.stream().map(each -> each.order().accountId()).toList());
+        } else if (opening != null
+                && opening.job().isBusy()
+                && nowNanos - opening.beganNanos() < OPENING_NANOS) {
+            return OPENING_NANOS - (nowNanos - opening.beganNanos());
+        } else {
+            opening = new Turn(job, nowNanos);
         }
-        endTurn();
+        concurrency.executor().execute(job.nextStep(false));
         return 0;
     }
 
-    private void endTurn() {
-        if (turn != null) {
-            turn.run().close();
-            turn = null;
+    /** Returns whether the job could have a slot if only these jobs kept theirs. */
+    private boolean hasRoom(AssignedJob job, Predicate<AssignedJob> keeps) {
+        int taken = 0;
+        int own = 0;
+        for (Turn turn : turns) {
+            AssignedJob holder = turn.job();
+            if (holder.isOfKindOf(job) && keeps.test(holder)) {
+                taken++;
+                own += holder.order().accountId().equals(job.order().accountId()) ? 1 : 0;
+            }
         }
+        return taken < concurrency.slots() && own < concurrency.slots() - 1;
     }
 
-    private JobRun runOf(Assigned job) throws IOException {
-        JobProgress from = job.report.progress();
-        if (job.order.task() instanceof JobOrder.Load(TableMoment moment, TableId target)) {
-            ItemSource.Cursor cursor = source.open(moment, CursorFeed.rest(from));
-            return new Loader(surroundings, target, new CursorFeed(cursor, from));
+    private JobRun open(JobOrder.Task task, JobProgress from, JobRun.Surroundings own)
+            throws IOException {
+        if (task instanceof JobOrder.Load(TableMoment moment, TableId target)) {
+            return new Loader(
+                    own,
+                    target,
+                    new CursorFeed(source.openLazily(moment, CursorFeed.rest(from)), from));
         }
-        return others.open(job.order.task(), from, surroundings);
-    }
-
-    private long advance(Turn present) throws IOException {
-        Assigned job = present.job();
-        JobRun run = present.run();
-        boolean isOver = nowNanos() - present.beganNanos() >= TURN_NANOS && isAnotherDue(job);
-        long waitNanos = run.step(!isOver);
-        if (!run.progress().equals(job.report.progress())) {
-            job.retryNanos = 0;
-        }
-        job.tell(run.state(), run.progress(), run.reason());
-        if (job.hasEnded()
-                || (isOver && (run.isDrained() || job.report.state() == State.WAITING))) {
-            job.dueNanos = nowNanos();
-            endTurn();
-            return 0;
-        }
-        return waitNanos;
-    }
-
-    private boolean isAnotherDue(Assigned running) {
-        return jobs.stream()
-                .anyMatch(job ->
-                        !job.equals(running) && !job.hasEnded() && job.dueNanos - nowNanos() <= 0);
+        return others.open(task, from, own);
     }
 }

@@ -7,7 +7,10 @@ import dev.stator.model.key.PlacementKey;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Yields the items that a job loads, in the order of their keys. One thread uses it. */
+/**
+ * Yields the items that a job loads, in the order of their keys. Any thread opens cursors, and one
+ * at a time uses each.
+ */
 public interface ItemSource {
     /** An item with its placement key. */
     record Entry(PlacementKey key, StoredItem item) {}
@@ -37,4 +40,19 @@ public interface ItemSource {
      *     that may pass
      */
     Cursor open(TableMoment moment, KeyRange range) throws IOException;
+
+    /** Returns a cursor that is opened by its first read. */
+    default Cursor openLazily(TableMoment moment, KeyRange range) {
+        return new Cursor() {
+            private @Nullable Cursor opened;
+
+            @Override
+            public @Nullable Entry next() throws IOException {
+                if (opened == null) {
+                    opened = open(moment, range);
+                }
+                return opened.next();
+            }
+        };
+    }
 }

@@ -7,10 +7,7 @@ import dev.stator.core.jobs.LoadPort;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 
-/**
- * The work on one job during one turn, from a checkpoint on. The worker's thread owns it. After an
- * exception it is only closed.
- */
+/** The work on one job during one turn, from a checkpoint on. One thread uses it at a time. */
 public interface JobRun extends AutoCloseable {
     /**
      * What a run needs of its surroundings.
@@ -20,7 +17,10 @@ public interface JobRun extends AutoCloseable {
      */
     record Surroundings(LoadPort port, LongSupplier clock, Runnable wake) {}
 
-    /** Begins runs. */
+    /**
+     * Begins runs. A run shows that its bucket answers when it is opened, and holds little memory
+     * until its first step.
+     */
     interface Opener {
         /**
          * @throws IOException as {@link JobRun#step} does
@@ -49,6 +49,16 @@ public interface JobRun extends AutoCloseable {
 
     /** Returns whether no work is lost if the run ends now. */
     boolean isDrained();
+
+    /** Returns whether a step that has failed can be repeated. Otherwise the run is then closed. */
+    default boolean survivesFailure() {
+        return false;
+    }
+
+    /** Returns whether the next step may block in a call to a store. */
+    default boolean callsStore() {
+        return true;
+    }
 
     @Override
     default void close() {}

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -48,9 +49,16 @@ class ArchiveWorkerTest {
     private final ArchiveWorker worker =
             new ArchiveWorker(
                     this::open,
-                    (table, rows, then) -> inFlight.add(new Sent(table, rows, then)),
-                    () -> this.nowNanos,
-                    () -> {});
+                    (_, _, _) -> {
+                        throw new AssertionError("only restores");
+                    },
+                    new JobRun.Surroundings(
+                            (table, rows, then) -> inFlight.add(new Sent(table, rows, then)),
+                            () -> this.nowNanos,
+                            () -> {}),
+                    new ArchiveWorker.Concurrency(step -> this.executor.execute(step), 2));
+    private Executor executor = Runnable::run;
+    private boolean overflows;
     private long nowNanos;
     private int reads;
 
@@ -72,6 +80,9 @@ class ArchiveWorkerTest {
         Iterator<Map.Entry<PlacementKey, Item>> rest =
                 items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
         return () -> {
+            if (overflows) {
+                throw new StackOverflowError();
+            }
             if (reads++ == failingRead) {
                 throw failure;
             }
@@ -85,7 +96,12 @@ class ArchiveWorkerTest {
     }
 
     private static JobOrder order(long id, JobProgress from) {
-        return new JobOrder(id, new JobOrder.Load(MOMENT, new TableId(id)), from);
+        return new JobOrder(id, "a", new JobOrder.Load(MOMENT, new TableId(id)), from, true);
+    }
+
+    private static JobOrder order(long id, String account, boolean isCounted) {
+        return new JobOrder(
+                id, account, order(id, JobProgress.NONE).task(), JobProgress.NONE, isCounted);
     }
 
     private void begin() {
@@ -290,5 +306,49 @@ class ArchiveWorkerTest {
         assertThat(inFlight).extracting(Sent::table).containsExactly(new TableId(2));
         finish();
         assertThat(loaded.values()).hasSize(2).allMatch(keys -> keys.size() == ITEMS);
+    }
+
+    @Test
+    void jobsThatBlockWhileTheyOpenTakeNoSlot() {
+        List<JobOrder> orders = new ArrayList<>();
+        executor = _ -> {};
+        for (int id = 1; id <= 50; id++) {
+            orders.add(order(id, "a", true));
+            executor = id == 50 ? Runnable::run : executor;
+            worker.assign(orders);
+            settle();
+            nowNanos += ArchiveWorker.OPENING_NANOS;
+        }
+
+        assertThat(inFlight).extracting(Sent::table).containsExactly(new TableId(50));
+        assertThat(report().state()).isEqualTo(State.WAITING);
+    }
+
+    @Test
+    void jobsThatBlockInTheirSlotsLeaveOneToOtherAccounts() {
+        worker.assign(List.of(order(1, "a", true), order(2, "a", true)));
+        worker.step();
+        executor = _ -> {};
+        settle();
+        nowNanos += AssignedJob.SILENT_NANOS;
+        executor = Runnable::run;
+        worker.assign(List.of(order(1, "a", true), order(2, "a", true), order(3, "b", true)));
+        settle();
+
+        assertThat(inFlight).extracting(Sent::table).containsExactly(new TableId(3));
+        assertThat(worker.reports())
+                .extracting(Report::state)
+                .containsExactly(State.WAITING, State.WAITING, State.RUNNING);
+    }
+
+    @Test
+    void aJobRunsOnlyWhileItIsCountedAndAnErrorFailsIt() {
+        overflows = true;
+        worker.assign(List.of(order(1, "a", false)));
+        settle();
+        assertThat(report().state()).isEqualTo(State.RUNNING);
+
+        begin();
+        assertThat(report().state()).isEqualTo(State.FAILED);
     }
 }

@@ -1,0 +1,175 @@
+package dev.stator.storage.archive.jobs;
+
+import dev.stator.core.jobs.JobOrder;
+import dev.stator.core.jobs.JobWorker.Report;
+import dev.stator.core.jobs.JobWorker.State;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One job of the worker. While it is busy, the executor's thread owns it; otherwise the worker's.
+ * Any thread may replace its order and read its report.
+ */
+final class AssignedJob {
+    /** A job is reported as waiting when a call to its store has taken so long. */
+    static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** A run that has waited so long gives its slot up, although that loses work. */
+    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);
+    private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    private record Step(long beganNanos, boolean callsStore) {}
+
+    private final JobRun.Opener opener;
+    private final JobRun.Surroundings surroundings;
+    private volatile JobOrder order;
+    private volatile Report report;
+    private volatile @Nullable Step step;
+    private volatile boolean isWoken;
+    private @Nullable JobRun run;
+    private boolean hasFailed;
+    private long retryNanos;
+    private long dueNanos;
+
+    /** When the run was opened, or last ended a step without waiting. */
+    private long workedNanos;
+
+    AssignedJob(JobOrder order, JobRun.Opener opener, JobRun.Surroundings shared) {
+        this.order = order;
+        this.opener = opener;
+        this.surroundings =
+                new JobRun.Surroundings(
+                        shared.port(),
+                        shared.clock(),
+                        () -> {
+                            isWoken = true;
+                            shared.wake().run();
+                        });
+        this.report = new Report(order.id(), State.RUNNING, order.from(), "");
+        this.dueNanos = nowNanos();
+    }
+
+    JobOrder order() {
+        return order;
+    }
+
+    void obey(JobOrder latest) {
+        order = latest;
+    }
+
+    Report report() {
+        Step present = step;
+        Report last = report;
+        return present != null
+                        && present.callsStore()
+                        && last.state() == State.RUNNING
+                        && nowNanos() - present.beganNanos() >= SILENT_NANOS
+                ? new Report(
+                        last.id(), State.WAITING, last.progress(), "its store has not answered yet")
+                : last;
+    }
+
+    boolean isOfKindOf(AssignedJob other) {
+        return order.task().getClass().equals(other.order.task().getClass());
+    }
+
+    boolean isBusy() {
+        return step != null;
+    }
+
+    boolean isOpen() {
+        return run != null;
+    }
+
+    /** Returns whether a step can begin once it is due. */
+    boolean isReady() {
+        return !isBusy()
+                && (report.state() == State.WAITING
+                        || (report.state() == State.RUNNING && order.isCounted()));
+    }
+
+    /** Returns the time until the next step is due; negative if it is overdue. */
+    long dueInNanos(long nowNanos) {
+        return hasFailed || dueNanos - nowNanos <= 0 || !isWoken ? dueNanos - nowNanos : 0;
+    }
+
+    private long nowNanos() {
+        return surroundings.clock().getAsLong();
+    }
+
+    /**
+     * Makes the job busy until the returned step has run. The step opens a run or advances it.
+     *
+     * @param isTurnOver whether the run is to end as soon as that loses little work
+     */
+    Runnable nextStep(boolean isTurnOver) {
+        isWoken = false;
+        step = new Step(nowNanos(), run == null || run.callsStore());
+        return () -> {
+            attempt(isTurnOver);
+            boolean isStuck = nowNanos() - workedNanos >= STUCK_NANOS;
+            if (report.state() == State.DONE
+                    || report.state() == State.FAILED
+                    || (run != null && hasFailed && !run.survivesFailure())
+                    || (run != null
+                            && isTurnOver
+                            && (isStuck || (!hasFailed && run.isDrained())))) {
+                close();
+                dueNanos = hasFailed ? dueNanos : nowNanos();
+            }
+            step = null;
+        };
+    }
+
+    private void attempt(boolean isTurnOver) {
+        hasFailed = false;
+        try {
+            if (run == null) {
+                run = opener.open(order.task(), report.progress(), surroundings);
+                workedNanos = nowNanos();
+                return;
+            }
+            long waitNanos = run.step(!isTurnOver);
+            dueNanos = nowNanos() + waitNanos;
+            if (run.survivesFailure() || !run.progress().equals(report.progress())) {
+                retryNanos = 0;
+            }
+            report = new Report(order.id(), run.state(), run.progress(), run.reason());
+            workedNanos = run.state() == State.WAITING ? workedNanos : nowNanos();
+        } catch (JobFailedException e) {
+            tell(State.FAILED, reasonOf(e));
+        } catch (RuntimeException | Error e) {
+            // The job would move to the next node, and stop that one too.
+            tell(State.FAILED, e.toString());
+        } catch (IOException e) {
+            tell(State.WAITING, reasonOf(e));
+            hasFailed = true;
+            retryNanos = Math.clamp(retryNanos * 3 / 2, RETRY_NANOS_MIN, RETRY_NANOS_MAX);
+            dueNanos = nowNanos() + retryNanos;
+        }
+    }
+
+    private void tell(State state, String reason) {
+        report =
+                new Report(
+                        order.id(),
+                        state,
+                        run == null ? report.progress() : run.progress(),
+                        reason);
+    }
+
+    static String reasonOf(Exception e) {
+        return Objects.requireNonNullElse(e.getMessage(), e.toString());
+    }
+
+    void close() {
+        if (run != null) {
+            run.close();
+            run = null;
+        }
+    }
+}

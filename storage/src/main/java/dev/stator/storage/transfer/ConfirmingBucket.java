@@ -1,0 +1,77 @@
+package dev.stator.storage.transfer;
+
+import dev.stator.core.transfer.TransferSpec;
+import dev.stator.interchange.Shown;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks a bucket again before one answer fails a job or hides an object. */
+record ConfirmingBucket(Bucket bucket) implements Bucket {
+    private static final int ASKS_MAX = 3;
+
+    private interface Call<T> {
+        T make() throws IOException;
+    }
+
+    private static <T> T insisting(Call<T> call) throws IOException {
+        for (int asks = 1; ; asks++) {
+            try {
+                return call.make();
+            } catch (BucketException e) {
+                if (asks == ASKS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /**
+     * A list has no checksum. Where two differ, the third one holds, since the bucket may be
+     * changing.
+     */
+    private static <T> T confirmed(Call<T> call) throws IOException {
+        T first = insisting(call);
+        return first.equals(insisting(call)) ? first : insisting(call);
+    }
+
+    @Override
+    public List<Listed> list(String prefix, String after) throws IOException {
+        return confirmed(() -> bucket.list(prefix, after));
+    }
+
+    @Override
+    public Optional<Listed> find(String key) throws IOException {
+        return confirmed(() -> bucket.find(key));
+    }
+
+    @Override
+    public byte[] read(Listed object, long offset, int length) throws IOException {
+        try {
+            return insisting(() -> bucket.read(object, offset, length));
+        } catch (BucketException e) {
+            if (e.isChangeOf(object.key()) && find(object.key()).equals(Optional.of(object))) {
+                throw new IOException(
+                        "the bucket lists the object '"
+                                + Shown.text(object.key())
+                                + "', and does not give it",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean hasOpaqueVersion(Listed object) throws IOException {
+        return insisting(() -> bucket.hasOpaqueVersion(object));
+    }
+
+    @Override
+    public void write(String key, byte[] content, TransferSpec.Sse sse) throws IOException {
+        var _ =
+                insisting(() -> {
+                    bucket.write(key, content, sse);
+                    return key;
+                });
+    }
+}

@@ -1,0 +1,136 @@
+package dev.stator.storage.transfer;
+
+import dev.stator.core.transfer.TransferFailure;
+import dev.stator.interchange.Shown;
+import dev.stator.interchange.UnreadableFileException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The stored bytes of an object. Ranges are fetched ahead of the reader, so a failed call never
+ * passes through a decompressor or a parser, and can be repeated.
+ *
+ * <p>Where the object's version is its MD5, the bytes are checked against it. An object of up to
+ * {@link #AHEAD_BYTES} is checked before any of it is used.
+ */
+final class ObjectBytes extends InputStream {
+    /**
+     * One record must come within so many bytes. The AWS CLI uploads larger files in parts, which
+     * have no MD5.
+     */
+    static final int AHEAD_BYTES = 8 << 20;
+
+    static final int RANGE_BYTES = 1 << 20;
+
+    /** An object that differs from its MD5 so often is damaged in the bucket. */
+    private static final int MISMATCHES_MAX = 10;
+
+    private static final Pattern MD5 = Pattern.compile("\"?(\\p{XDigit}{32})\"?");
+
+    private final Bucket bucket;
+    private final Bucket.Listed object;
+    private final Deque<ByteBuffer> ranges = new ArrayDeque<>();
+    private final MessageDigest digest;
+    private long fetchedBytes;
+    private long readBytes;
+    private int mismatches;
+
+    /** Whether the whole object is fetched, and may differ from its MD5. */
+    private boolean isInDoubt;
+
+    ObjectBytes(Bucket bucket, Bucket.Listed object) {
+        this.bucket = bucket;
+        this.object = object;
+        try {
+            this.digest = MessageDigest.getInstance("MD5");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the JDK has MD5", e);
+        }
+    }
+
+    long readBytes() {
+        return readBytes;
+    }
+
+    /** Returns whether {@link #fetch} must succeed before the next record is read. */
+    boolean needsFetch() {
+        return isInDoubt || (fetchedBytes < object.sizeBytes() && available() < AHEAD_BYTES);
+    }
+
+    void fetch() throws IOException {
+        if (!isInDoubt) {
+            byte[] range =
+                    bucket.read(
+                            object,
+                            fetchedBytes,
+                            (int) Math.min(RANGE_BYTES, object.sizeBytes() - fetchedBytes));
+            ranges.add(ByteBuffer.wrap(range));
+            fetchedBytes += range.length;
+            Matcher md5 = MD5.matcher(object.version());
+            if (md5.matches()) {
+                digest.update(range);
+                isInDoubt =
+                        fetchedBytes == object.sizeBytes()
+                                && !Arrays.equals(
+                                        digest.digest(), HexFormat.of().parseHex(md5.group(1)));
+            }
+        }
+        boolean differs = isInDoubt && !bucket.hasOpaqueVersion(object);
+        isInDoubt = false;
+        if (differs) {
+            String reason =
+                    "The bytes of the object '"
+                            + Shown.text(object.key())
+                            + "' do not match the MD5 in its ETag";
+            mismatches++;
+            if (readBytes > 0 || mismatches == MISMATCHES_MAX) {
+                throw new BucketException(TransferFailure.BUCKET_ERROR, reason);
+            }
+            ranges.clear();
+            fetchedBytes = 0;
+            throw new IOException(reason);
+        }
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] target, int at, int length) throws IOException {
+        if (readBytes == object.sizeBytes()) {
+            return -1;
+        }
+        ByteBuffer range = ranges.peek();
+        if (range == null) {
+            throw new UnreadableFileException(
+                    "",
+                    "more than "
+                            + (AHEAD_BYTES >> 20)
+                            + " MiB of the object without the end of an item");
+        }
+        int count = Math.min(length, range.remaining());
+        range.get(target, at, count);
+        readBytes += count;
+        if (!range.hasRemaining()) {
+            ranges.remove();
+        }
+        return count;
+    }
+
+    @Override
+    public int available() {
+        return (int) (fetchedBytes - readBytes);
+    }
+}
