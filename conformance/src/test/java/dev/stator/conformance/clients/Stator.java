@@ -8,9 +8,13 @@ import dev.stator.server.config.Endpoint;
 import dev.stator.server.launch.RunningServer;
 import dev.stator.server.launch.StartException;
 import dev.stator.server.process.ClusterLauncher;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -55,7 +59,8 @@ final class Stator implements AutoCloseable {
                 new EmbeddedConfig(
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.Directory(directory),
-                        ClientAccess.OPEN);
+                        ClientAccess.OPEN,
+                        Optional.of(new Endpoint("127.0.0.1", 0)));
         return new Stator(new ClusterLauncher().start(config.withArchive(archive)));
     }
 
@@ -72,6 +77,24 @@ final class Stator implements AutoCloseable {
 
     URI endpoint() {
         return URI.create("http://127.0.0.1:" + server.httpAddress().getPort());
+    }
+
+    /**
+     * Returns the highest sample of a metric, of a server that was started with archive settings.
+     */
+    double metric(String name) throws IOException {
+        URI page =
+                URI.create(
+                        "http://127.0.0.1:%d/metrics"
+                                .formatted(server.metricsAddress().orElseThrow().getPort()));
+        try (InputStream in = page.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(name + "{"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .max()
+                    .orElse(Double.NaN);
+        }
     }
 
     /** What the operator was told at the start. */

@@ -195,7 +195,12 @@ class StatorCommandTest {
         assertThat(config.self().dataDir()).isEqualTo(dir.resolve("d2"));
         assertThat(out())
                 .contains("node beta in zone b, one of 3")
-                .contains("http://127.0.0.2:8000");
+                .contains("http://127.0.0.2:8000")
+                .contains("WARNING   no archive");
+
+        assertThat(execute("node", "--config=" + file, "--name=beta", "--archive=s3://bucket"))
+                .isZero();
+        assertThat(out()).containsOnlyOnce("no archive");
     }
 
     @ParameterizedTest
