@@ -120,6 +120,18 @@ class DisasterTest {
     }
 
     static String verify(int exitCode, Path place, String... flags) throws Exception {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "verify",
+                                "--archive=" + place,
+                                "--state=" + place.resolveSibling("verify.state")));
+        words.addAll(List.of(flags));
+        return run(exitCode, words);
+    }
+
+    /** Runs a command of the server's program in a process of its own. */
+    static String run(int exitCode, List<String> words) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
@@ -127,9 +139,8 @@ class DisasterTest {
         command.add(
                 System.getProperty(
                         "surefire.test.class.path", System.getProperty("java.class.path")));
-        command.addAll(List.of("dev.stator.server.cli.Main", "verify", "--archive=" + place));
-        command.add("--state=" + place.resolveSibling("verify.state"));
-        command.addAll(List.of(flags));
+        command.add("dev.stator.server.cli.Main");
+        command.addAll(words);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.waitFor()).as(printed).isEqualTo(exitCode);
