@@ -24,13 +24,22 @@ public sealed interface ArchiveRecord {
 
     long lsn();
 
+    /** Of a mark, from feature level 10 on; of an entry, where its command has one. */
+    default Dating dating() {
+        return Dating.NONE;
+    }
+
     /**
      * A committed entry of the log that is no split.
      *
      * @param versions what it does to a table's items; empty for a placeholder
      */
-    record Entry(GroupId group, TableId table, long lsn, List<Version> versions)
+    record Entry(GroupId group, TableId table, long lsn, List<Version> versions, Dating dating)
             implements ArchiveRecord {
+        public Entry(GroupId group, TableId table, long lsn, List<Version> versions) {
+            this(group, table, lsn, versions, Dating.NONE);
+        }
+
         public Entry {
             versions = List.copyOf(versions);
         }
@@ -49,10 +58,26 @@ public sealed interface ArchiveRecord {
      *     write that was acknowledged before that demand has an LSN up to this one
      */
     record Mark(
-            GroupId group, TableId table, long lsn, KeyRange range, long settledMicros, long demand)
+            GroupId group,
+            TableId table,
+            long lsn,
+            KeyRange range,
+            long settledMicros,
+            long demand,
+            Dating dating)
             implements ArchiveRecord {
         /** The demand of a mark after which no change follows, because the table is deleted. */
         public static final long LAST = Long.MAX_VALUE;
+
+        public Mark(
+                GroupId group,
+                TableId table,
+                long lsn,
+                KeyRange range,
+                long settledMicros,
+                long demand) {
+            this(group, table, lsn, range, settledMicros, demand, Dating.NONE);
+        }
     }
 
     /**
@@ -91,5 +116,9 @@ public sealed interface ArchiveRecord {
      *
      * @param item the bytes of a {@link StoredItem}, or null for a delete
      */
-    record Version(PlacementKey key, long timestampMicros, @Nullable Bytes item) {}
+    record Version(PlacementKey key, long timestampMicros, @Nullable Bytes item) {
+        public Version at(long micros) {
+            return new Version(key, micros, item);
+        }
+    }
 }

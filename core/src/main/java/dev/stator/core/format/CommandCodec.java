@@ -27,7 +27,7 @@ import java.util.SequencedMap;
  * Commands as the payload of log entries.
  *
  * <pre>
- * command := version(1) kind(1) body
+ * command := version(1) kind(1) body [dating]                         see Dating
  * changes := count(varint) change*                                    kind 1
  * change  := 1 key length(4) stored-item                              a put; see StoredItem
  *          | 2 key timestamp(8, microseconds since 1970)              a delete
@@ -372,42 +372,57 @@ public final class CommandCodec {
      */
     public static Command decode(EncodedCommand encoded) {
         BinaryReader reader = encoded.reader();
+        Command command = read(reader);
+        var _ = readDating(reader);
+        return command;
+    }
+
+    /** Returns an encoded command with a dating behind it. */
+    public static byte[] dated(byte[] command, Dating dating) {
+        BinaryWriter writer = new BinaryWriter(command.length + MARK_BYTES);
+        writer.writeRaw(command);
+        dating.write(writer);
+        return writer.toByteArray();
+    }
+
+    /** Reads what follows a command, up to the end. */
+    public static Dating readDating(BinaryReader reader) {
+        Dating dating = reader.remaining() == 0 ? Dating.NONE : Dating.read(reader);
+        reader.expectEnd();
+        return dating;
+    }
+
+    /** Reads a command up to its dating. */
+    public static Command read(BinaryReader reader) {
         int version = reader.readByte();
         if (version != VERSION) {
             throw new MalformedEncodingException("unknown version of a command: " + version);
         }
         int kind = reader.readByte();
-        Command command =
-                switch (kind) {
-                    case KIND_CHANGES -> new Command.Changes(readChanges(reader));
-                    case KIND_RECORDED_CHANGES -> readRecordedChanges(reader);
-                    case KIND_INDEXES_DEFINED ->
-                            new Command.TableDefined(readCatalog(reader, false));
-                    case KIND_TABLE_WITH_STREAM_DEFINED ->
-                            new Command.TableDefined(readCatalog(reader, true));
-                    case KIND_RECORDS_TRIMMED ->
-                            new Command.RecordsTrimmed(reader.readVarint(), reader.readVarint());
-                    case KIND_RECORDS_IN_LOG -> new Command.RecordsInLog();
-                    case KIND_SCRUBBED -> new Command.Scrubbed(ScrubState.read(reader));
-                    case KIND_INDEX_CHANGES ->
-                            new Command.IndexChanges(
-                                    new GroupId(reader.readVarint()),
-                                    FeedPosition.read(reader),
-                                    readChanges(reader));
-                    case KIND_COLLECTION_CHANGES -> readCollectionChanges(reader);
-                    case KIND_TRACKED_CHANGE -> readTrackedChange(reader);
-                    case KIND_EXPIRIES_CHANGED -> ExpiryFields.read(reader);
-                    case KIND_PREPARED -> readPrepared(reader);
-                    case KIND_TRANSACTION_FINISHED -> readFinished(reader);
-                    case KIND_SPLIT_OFF -> SplitFields.read(reader);
-                    case KIND_SPLIT_DECLINED ->
-                            new Command.SplitDeclined(new GroupId(reader.readVarint()));
-                    default ->
-                            throw new MalformedEncodingException(
-                                    "unknown kind of command: " + kind);
-                };
-        reader.expectEnd();
-        return command;
+        return switch (kind) {
+            case KIND_CHANGES -> new Command.Changes(readChanges(reader));
+            case KIND_RECORDED_CHANGES -> readRecordedChanges(reader);
+            case KIND_INDEXES_DEFINED -> new Command.TableDefined(readCatalog(reader, false));
+            case KIND_TABLE_WITH_STREAM_DEFINED ->
+                    new Command.TableDefined(readCatalog(reader, true));
+            case KIND_RECORDS_TRIMMED ->
+                    new Command.RecordsTrimmed(reader.readVarint(), reader.readVarint());
+            case KIND_RECORDS_IN_LOG -> new Command.RecordsInLog();
+            case KIND_SCRUBBED -> new Command.Scrubbed(ScrubState.read(reader));
+            case KIND_INDEX_CHANGES ->
+                    new Command.IndexChanges(
+                            new GroupId(reader.readVarint()),
+                            FeedPosition.read(reader),
+                            readChanges(reader));
+            case KIND_COLLECTION_CHANGES -> readCollectionChanges(reader);
+            case KIND_TRACKED_CHANGE -> readTrackedChange(reader);
+            case KIND_EXPIRIES_CHANGED -> ExpiryFields.read(reader);
+            case KIND_PREPARED -> readPrepared(reader);
+            case KIND_TRANSACTION_FINISHED -> readFinished(reader);
+            case KIND_SPLIT_OFF -> SplitFields.read(reader);
+            case KIND_SPLIT_DECLINED -> new Command.SplitDeclined(new GroupId(reader.readVarint()));
+            default -> throw new MalformedEncodingException("unknown kind of command: " + kind);
+        };
     }
 
     /** The same for one that fills an array, as the payload of a log entry. */

@@ -2,6 +2,7 @@ package dev.stator.core.partition;
 
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.Dating;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.SplitHistory;
 import dev.stator.core.format.StoreKey;
@@ -699,7 +700,12 @@ public final class Partition {
      */
     public OptionalLong settle(long wantedMicros) {
         boolean isAlone = serving.servesAll() && !splitProposer.isProposed();
-        return isAlone ? OptionalLong.of(writes.settle(wantedMicros)) : OptionalLong.empty();
+        return isAlone ? writes.settle(wantedMicros) : OptionalLong.empty();
+    }
+
+    /** Dates the mark with this settled time. */
+    public Dating datingOfMark(long settledMicros) {
+        return writes.timestamps().datingOfMark(settledMicros);
     }
 
     /** The leader, as far as this replica knows. */

@@ -142,6 +142,11 @@ public interface PartitionHost {
         return 0;
     }
 
+    /** Returns null where entries are not dated: without an archive, or below its feature level. */
+    default @Nullable ClockJumps clockJumps() {
+        return null;
+    }
+
     /** Whether the deadline of the call has passed, so that nobody waits for its answer. */
     default boolean hasGivenUp(Caller caller) {
         return false;

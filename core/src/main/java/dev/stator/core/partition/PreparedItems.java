@@ -101,6 +101,14 @@ final class PreparedItems {
         return oldest;
     }
 
+    /** Returns the highest timestamp of a transaction, or zero without one. */
+    long newestMicros() {
+        return held.values().stream()
+                .mapToLong(each -> each.mark.timestampMicros())
+                .max()
+                .orElse(0);
+    }
+
     boolean full() {
         return held.size() >= Bounds.PREPARED_ITEMS_MAX;
     }

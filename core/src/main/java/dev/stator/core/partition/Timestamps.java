@@ -1,5 +1,8 @@
 package dev.stator.core.partition;
 
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.Dating;
+import dev.stator.core.format.Dating.Doubt;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.wire.PartitionResponse.Refused;
 import dev.stator.core.wire.PartitionResponse.Served;
@@ -35,6 +38,16 @@ final class Timestamps {
 
     private long settledMicros;
 
+    /** The highest timestamp of the recent transactions at this leader. */
+    private long transactionMicros;
+
+    /** The wall clock for the last timestamp that was given, and the highest at any entry. */
+    private long givenAtMicros;
+
+    private long datedMicros;
+
+    private Doubt reported = Doubt.NONE;
+
     Timestamps(PartitionHost host, GroupId group) {
         this.host = host;
         this.group = group;
@@ -51,8 +64,76 @@ final class Timestamps {
         if (before != null) {
             next = Math.max(next, before.timestampMicros() + 1);
         }
+        givenAtMicros = nowMicros;
         maxSeenMicros = Math.max(maxSeenMicros, next);
         return next;
+    }
+
+    /**
+     * Dates the write with the last timestamp of {@link #next}: by the clock, if that is far below.
+     */
+    byte[] datedWrite(byte[] command, long timestampMicros) {
+        long limitMicros = givenAtMicros + Dating.TOLERANCE_MICROS;
+        long micros = timestampMicros;
+        if (micros > limitMicros) {
+            // No moment may have this write and lack the transaction whose result it has read.
+            long afterMicros =
+                    Math.max(
+                            settledMicros,
+                            transactionMicros <= limitMicros ? transactionMicros : 0);
+            micros = Math.max(givenAtMicros, afterMicros + 1);
+        }
+        return dated(command, micros, micros != timestampMicros, givenAtMicros);
+    }
+
+    /** Dates a prepare or a commit. All partitions must keep to the transaction's timestamp. */
+    byte[] datedTransaction(byte[] command, long timestampMicros) {
+        long nowMicros = nowMicros();
+        long limitMicros = nowMicros + Dating.TOLERANCE_MICROS;
+        if (timestampMicros <= limitMicros
+                && (timestampMicros > transactionMicros || transactionMicros > limitMicros)) {
+            transactionMicros = timestampMicros;
+        }
+        return dated(command, timestampMicros, false, nowMicros);
+    }
+
+    private byte[] dated(byte[] command, long micros, boolean differs, long nowMicros) {
+        ClockJumps jumps = host.clockJumps();
+        if (jumps == null) {
+            return command;
+        }
+        datedMicros = Math.max(datedMicros, nowMicros);
+        Doubt doubt = jumps.doubtAt(nowMicros);
+        if (micros - nowMicros > Dating.TOLERANCE_MICROS) {
+            doubt =
+                    new Doubt(
+                            doubt.isEmpty() || doubt.isSkipped() ? nowMicros : doubt.fromMicros(),
+                            Math.max(micros, doubt.toMicros()),
+                            false);
+        }
+        return differs || !doubt.isEmpty()
+                ? CommandCodec.dated(command, new Dating(micros, doubt))
+                : command;
+    }
+
+    /** Dates a mark. The first after a correction of the clock doubts the writes before that. */
+    Dating datingOfMark(long markedMicros) {
+        ClockJumps jumps = host.clockJumps();
+        if (jumps == null) {
+            return Dating.NONE;
+        }
+        long nowMicros = nowMicros();
+        Doubt doubt = jumps.doubtAt(nowMicros).below(markedMicros + 1);
+        if (!jumps.corrected().isEmpty() && !jumps.corrected().equals(reported)) {
+            reported = jumps.corrected();
+            doubt = reported.below(datedMicros + 1);
+        }
+        return new Dating(nowMicros, doubt);
+    }
+
+    /** Returns whether only a clock that was ahead can have given this time. */
+    boolean isAhead(long micros) {
+        return micros - nowMicros() > SKEW_MICROS;
     }
 
     /**

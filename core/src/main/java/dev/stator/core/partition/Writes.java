@@ -103,15 +103,22 @@ final class Writes {
         timestamps.settle(host.maySettleMicros());
     }
 
-    /** Settles the latest time up to the wanted one that lies below every uncommitted change. */
-    long settle(long wantedMicros) {
+    /**
+     * Settles the latest time up to the wanted one that lies below every uncommitted change. A
+     * transaction from a clock that was ahead must end first, since other partitions may count its
+     * writes already.
+     */
+    OptionalLong settle(long wantedMicros) {
+        if (timestamps.isAhead(prepared.newestMicros())) {
+            return OptionalLong.empty();
+        }
         long oldestMicros = prepared.oldestMicros();
         for (PendingWrite write : proposed) {
             oldestMicros = Math.min(oldestMicros, write.timestampMicros());
         }
         long settledMicros = Math.min(wantedMicros, oldestMicros - 1);
         timestamps.settle(settledMicros);
-        return settledMicros;
+        return OptionalLong.of(settledMicros);
     }
 
     /** What is said to a read of a transaction; null where nothing stands against it. */
@@ -321,6 +328,7 @@ final class Writes {
             answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;
         }
+        command = timestamps.datedTransaction(command, prepare.mark().timestampMicros());
         if (propose(queue, caller, command, told) != null) {
             prepared.proposed(prepare, change, host.wallClockMillis());
         }
@@ -371,6 +379,7 @@ final class Writes {
                                 held.mark().id(),
                                 change,
                                 nothingThere ? timestamp : 0));
+        command = timestamps.datedTransaction(command, timestamp);
         PendingWrite write = propose(queue, caller, command, FINISHED);
         if (write != null) {
             prepared.finishProposed(held, write.lsn());
@@ -426,6 +435,7 @@ final class Writes {
         byte[] command =
                 rules.command(
                         change(queue, image, timestamp), queue.image(), image, effects, expired);
+        command = timestamps.datedWrite(command, timestamp);
         if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
             answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
             return;

@@ -233,7 +233,7 @@ public record ArchiveStatus(
             TOO_LARGE,
             /** The object store does not do what the archive relies on. No manifest holds this. */
             STORE_UNFIT,
-            /** A leader has stamped a write with a time that was settled already. */
+            /** A wall clock was wrong, so the times of some writes are uncertain. */
             LATE_WRITE,
             /** A copy of the cluster has an epoch in the same folder. It is never open. */
             COPY

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param losses the moments that damage takes from windows, unless the operator has accepted that
  * @param lostPins the causes for the pins that damage keeps from being whole
  * @param retentionMicros the time by which things expire. No jump of the wall clock advances it
+ * @param clockGaps the moments that are refused because of wrong clocks
  */
 public record ArchivedMoments(
         Set<Pin> wholePins,
@@ -24,9 +25,15 @@ public record ArchivedMoments(
         boolean isFull,
         List<Loss> losses,
         Map<Pin, String> lostPins,
-        long retentionMicros) {
+        long retentionMicros,
+        Map<TableId, List<ArchiveStatus.Gap>> clockGaps) {
     public static final ArchivedMoments NONE =
-            new ArchivedMoments(Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0);
+            new ArchivedMoments(
+                    Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0, Map.of());
+
+    /** The cause of the clock gaps. */
+    public static final String WRONG_CLOCK =
+            "a wall clock was wrong, so the archive cannot tell which writes were made by then";
 
     /** Moments of a table that cannot be restored, both ends included. */
     public record Loss(TableId table, long fromMicros, long toMicros, String cause) {}

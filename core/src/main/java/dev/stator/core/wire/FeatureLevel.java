@@ -131,6 +131,9 @@ public final class FeatureLevel {
     /** The archivist probes its store, and has a finding if the store is not fit. */
     public static final int STORE_PROBE = 10;
 
+    /** Entries and marks tell the archive when they were made, where a clock was wrong. */
+    public static final int DATINGS = 10;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 10;
 

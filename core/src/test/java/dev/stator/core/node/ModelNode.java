@@ -342,6 +342,11 @@ final class ModelNode implements ShardPort {
         }
 
         @Override
+        public long monotonicMicros() {
+            return wallClockMillis() * 1000;
+        }
+
+        @Override
         public long settleLagMicros() {
             return ModelSpool.SETTLE_LAG_MICROS;
         }

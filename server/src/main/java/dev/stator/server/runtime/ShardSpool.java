@@ -5,6 +5,7 @@ import dev.stator.core.node.port.SnapshotView;
 import dev.stator.core.node.port.SpoolIntake;
 import dev.stator.core.node.port.SpoolPort;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +18,11 @@ record ShardSpool(NodeSpool spool, ScrubPort views, Executor shard) implements S
     @Override
     public SpoolIntake intake() {
         return spool.intake();
+    }
+
+    @Override
+    public long monotonicMicros() {
+        return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
     }
 
     @Override

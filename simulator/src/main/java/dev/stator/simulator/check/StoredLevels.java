@@ -8,6 +8,7 @@ import dev.stator.core.format.SplitHistory;
 import dev.stator.core.wire.ScrubState;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryReader;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import java.util.List;
@@ -44,7 +45,11 @@ final class StoredLevels {
         return switch (entry.kind()) {
             case BALLOT_START -> 1;
             case CONFIGURATION -> 3;
-            case COMMAND -> ofCommand(CommandCodec.decode(entry.payload()));
+            case COMMAND -> {
+                BinaryReader reader = new BinaryReader(entry.payload());
+                int level = ofCommand(CommandCodec.read(reader));
+                yield CommandCodec.readDating(reader).isPresent() ? 10 : level;
+            }
         };
     }
 

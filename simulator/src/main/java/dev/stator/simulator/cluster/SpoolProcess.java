@@ -113,6 +113,11 @@ final class SpoolProcess {
             }
 
             @Override
+            public long monotonicMicros() {
+                return TimeUnit.NANOSECONDS.toMicros(process.clockNanos());
+            }
+
+            @Override
             public long settleLagMicros() {
                 return settleLagMicros;
             }

@@ -4,6 +4,7 @@ import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.format.Dating;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
@@ -11,11 +12,15 @@ import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Claim;
 import dev.stator.core.wire.ArchiveListing;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
+import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.NodeId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +38,7 @@ public final class ArchiveAdmin {
 
     private final AdminContext context;
     private final Optional<ArchiveControl> control;
+    private long tickMillis;
 
     public ArchiveAdmin(AdminContext context, long term) {
         this.context = context;
@@ -162,7 +168,46 @@ public final class ArchiveAdmin {
                                 && micros <= loss.toMicros())
                 .map(loss -> ": " + loss.cause())
                 .findFirst()
-                .orElse("");
+                .orElse(isInClockGap(table, micros) ? ": " + ArchivedMoments.WRONG_CLOCK : "");
+    }
+
+    private boolean isInClockGap(TableId table, long micros) {
+        return status().stream()
+                .flatMap(status ->
+                        status.moments().clockGaps().getOrDefault(table, List.of()).stream())
+                .anyMatch(gap -> gap.contains(micros));
+    }
+
+    /**
+     * Returns why no moment of a table is certain: the clock has gone back below its window's end.
+     */
+    public Optional<String> aheadOfClock(TableId table) {
+        long limitMicros =
+                TimeUnit.MILLISECONDS.toMicros(context.wallMillis()) + Dating.TOLERANCE_MICROS;
+        return window(table)
+                .filter(window ->
+                        window.latestMicros() > limitMicros
+                                && isArchived(table)
+                                && context.tables().find(table).isPresent())
+                .map(window ->
+                        "the archive has moments up to %s, so a wall clock was ahead or is behind. Try again when the clocks are right"
+                                .formatted(
+                                        Instant.EPOCH.plus(
+                                                window.latestMicros(), ChronoUnit.MICROS)));
+    }
+
+    /** Returns the earliest moment that a table's setting allows. */
+    public long earliestMillis(PointInTimeRecovery recovery) {
+        return new PointInTimeRecovery(recovery.periodDays(), pastMillis(recovery.sinceMillis()))
+                .earliestMillis(status().isPresent() ? retentionMillis() : context.wallMillis());
+    }
+
+    /** Returns the time of something past, or zero if a clock that was far ahead has given it. */
+    public long pastMillis(long millis) {
+        return TimeUnit.MILLISECONDS.toMicros(millis - context.wallMillis())
+                        > Dating.SHORT_JUMP_MICROS
+                ? 0
+                : millis;
     }
 
     /** Returns whether this tenure has read every epoch that a backup or a window needs. */
@@ -265,6 +310,12 @@ public final class ArchiveAdmin {
     }
 
     public void tick() {
+        if (TimeUnit.MILLISECONDS.toMicros(tickMillis - context.wallMillis())
+                > Dating.TOLERANCE_MICROS) {
+            // The next marks end the gap of a clock that was ahead.
+            demand();
+        }
+        tickMillis = context.wallMillis();
         control.ifPresent(ArchiveControl::tick);
     }
 

@@ -131,7 +131,7 @@ final class BackupRules {
         return highestMillis - context.wallMillis() <= AHEAD_MILLIS_MAX
                 ? Optional.empty()
                 : Optional.of(
-                        "the table has writes that are stamped up to %s, so a clock was ahead. Try again after that time"
+                        "the table has writes that are stamped up to %s, so a clock was ahead or is behind. Try again when the clocks are right"
                                 .formatted(Instant.ofEpochMilli(highestMillis)));
     }
 

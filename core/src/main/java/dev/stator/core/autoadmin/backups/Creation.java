@@ -3,6 +3,7 @@ package dev.stator.core.autoadmin.backups;
 import dev.stator.core.autoadmin.archive.ArchiveAdmin;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.Dating;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchivedMoments;
@@ -150,17 +151,29 @@ final class Creation {
             return failed(BackupRules.FULL);
         }
         Optional<String> ahead = rules.aheadOfClock(table);
-        if (ahead.isPresent()) {
+        if (ahead.isPresent() && status.moments().reachOf(table).demand() >= demand) {
             return failed(ahead.get());
         }
         ArchivedMoments.Reach reach = status.moments().reachOf(table);
         Optional<ArchiveStatus.Window> window = status.windowOf(table);
+
+        // A clock that was ahead may have given the date or the moment.
+        long limitMicros =
+                Math.max(context.wallMillis() * MICROS, reach.highestMicros())
+                        + Dating.SHORT_JUMP_MICROS;
         if (reach.demand() < demand
-                || moment.filter(known -> !isMissed(window, known.atMicros())).isPresent()) {
+                || archive.aheadOfClock(table).isPresent()
+                || moment.filter(known ->
+                                !isMissed(window, known.atMicros())
+                                        && known.atMicros() <= limitMicros)
+                        .isPresent()) {
             return Optional.empty();
         }
         long micros =
-                endOfMillisecond(Math.max(backup.createdMillis() * MICROS, reach.highestMicros()));
+                endOfMillisecond(
+                        Math.max(
+                                Math.min(backup.createdMillis(), context.wallMillis()) * MICROS,
+                                reach.highestMicros()));
         return at(
                 status,
                 isMissed(window, micros)

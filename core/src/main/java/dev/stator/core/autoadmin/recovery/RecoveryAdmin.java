@@ -135,7 +135,9 @@ public final class RecoveryAdmin {
         }
         long nowMillis = context.wallMillis();
         archive.settleUntil(
-                () -> RestorableTimes.hasReached(archive.window(table.id()), nowMillis),
+                () ->
+                        RestorableTimes.hasReached(archive.window(table.id()), nowMillis)
+                                && archive.aheadOfClock(table.id()).isEmpty(),
                 deadlineNanos - context.nowNanos(),
                 () -> reply.accept(described(table)));
     }
@@ -146,7 +148,7 @@ public final class RecoveryAdmin {
         if (recovery == null) {
             return AdminResponse.Recovery.DISABLED;
         }
-        RestorableTimes times = times(table, recovery.earliestMillis(context.wallMillis()));
+        RestorableTimes times = times(table, archive.earliestMillis(recovery));
         return new AdminResponse.Recovery(
                 recovery.periodDays(), times.earliestMillis(), times.latestMillis());
     }
@@ -156,7 +158,7 @@ public final class RecoveryAdmin {
     }
 
     private RestorableTimes times(TableDescriptor table, long floorMillis) {
-        return RestorableTimes.of(archive.restorable(table.id()), floorMillis);
+        return RestorableTimes.of(archive.restorable(table.id()), archive.pastMillis(floorMillis));
     }
 
     // ---- Restores
@@ -171,7 +173,7 @@ public final class RecoveryAdmin {
         } else if (recovery == null) {
             reply.accept(new AdminResponse.Failed(RestoredTables.notEnabled(source.name())));
         } else {
-            RestorableTimes times = times(source, recovery.earliestMillis(context.wallMillis()));
+            RestorableTimes times = times(source, archive.earliestMillis(recovery));
             long untilMillis =
                     context.host().settlesAtOnce()
                             ? times.presentOrLatest(context.wallMillis())
@@ -198,7 +200,8 @@ public final class RecoveryAdmin {
         boolean wasAnother =
                 present instanceof AdminResponse.Failed(ApiError.TableNotFound _)
                         || (present instanceof AdminResponse.Table found
-                                && found.table().identity().createdAtMillis() > request.atMillis());
+                                && archive.pastMillis(found.table().identity().createdAtMillis())
+                                        > request.atMillis());
         Consumer<AdminResponse> restore =
                 withTable(reply, source -> restore(request, source, reply));
         if (wasAnother && isOpening(TableId.NONE, request.atMillis())) {
@@ -265,6 +268,11 @@ public final class RecoveryAdmin {
                 .<ApiError>map(error ->
                         new ApiError.InvalidRestoreTime(
                                 error.message() + archive.causeOfLoss(source.id(), atMicros)))
+                .or(() ->
+                        archive.aheadOfClock(source.id())
+                                .map(why ->
+                                        new ApiError.InvalidRestoreTime(
+                                                "The table cannot be restored now: " + why)))
                 .or(() ->
                         lacksBase
                                 ? Optional.of(RecoveryErrors.noBaseYet(source.name()))

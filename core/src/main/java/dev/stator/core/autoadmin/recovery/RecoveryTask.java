@@ -70,6 +70,6 @@ final class RecoveryTask extends ClientTask {
         long nowMillis = context().wallMillis();
         return present == null
                 ? new PointInTimeRecovery(request.periodDays(), nowMillis)
-                : present.withPeriod(request.periodDays(), nowMillis);
+                : present.withPeriod(request.periodDays(), archive.retentionMillis());
     }
 }

@@ -52,12 +52,13 @@ final class ExportTimes {
                 .or(() -> ofSetting(firstMillis, export.atMillis(), recovery))
                 .or(() ->
                         archive.restorable(table.id()).flatMap(window -> ofWindow(export, window)))
+                .or(() -> archive.aheadOfClock(table.id()).map(INVALID::concat))
                 .<ApiError>map(ApiError.InvalidExportTime::new)
                 .or(() -> lackOfWindow(export, table));
     }
 
     private Optional<String> ofPeriod(long fromMillis, long toMillis, TableDescriptor table) {
-        long createdMillis = table.identity().createdAtMillis();
+        long createdMillis = archive.pastMillis(table.identity().createdAtMillis());
         long millisMin = context.host().incrementMillisMin();
         if (fromMillis < createdMillis) {
             return Optional.of(
@@ -83,7 +84,7 @@ final class ExportTimes {
 
     private Optional<String> ofSetting(
             long firstMillis, long lastMillis, PointInTimeRecovery recovery) {
-        long earliestMillis = recovery.earliestMillis(context.wallMillis());
+        long earliestMillis = archive.earliestMillis(recovery);
         return firstMillis < earliestMillis || lastMillis > context.wallMillis()
                 ? Optional.of(
                         INVALID

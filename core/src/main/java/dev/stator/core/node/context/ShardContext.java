@@ -7,9 +7,11 @@ import dev.stator.core.node.log.LogTickets;
 import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.ShardSetup;
 import dev.stator.core.node.port.SpoolPort;
+import dev.stator.core.partition.ClockJumps;
 import dev.stator.core.partition.ItemCache;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.Envelope;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Leases;
@@ -39,6 +41,7 @@ public final class ShardContext {
     private final ShardSetup setup;
     private final ShardPort port;
     private final @Nullable SpoolPort spool;
+    private final @Nullable ClockJumps clockJumps;
     private final Address address;
     private final Leases leases;
     private final PeerWatch peers;
@@ -58,6 +61,12 @@ public final class ShardContext {
         this.setup = setup;
         this.port = port;
         this.spool = port.spool().orElse(null);
+        this.clockJumps =
+                spool == null
+                        ? null
+                        : new ClockJumps(
+                                () -> TimeUnit.MILLISECONDS.toMicros(port.wallClockMillis()),
+                                spool::monotonicMicros);
         this.nowNanos = nowNanos;
         this.lastCallId = setup.incarnation() << INCARNATION_SHIFT;
         this.address = new Address(setup.self(), Address.Role.STORAGE, setup.index());
@@ -141,6 +150,11 @@ public final class ShardContext {
     /** Returns whether the table is archived. */
     public boolean spools(long tableId) {
         return spool != null && spool.intake().spools(tableId);
+    }
+
+    /** Returns null without an archive, and while the feature level allows no dated entries. */
+    public @Nullable ClockJumps clockJumps() {
+        return port.featureLevel() >= FeatureLevel.DATINGS ? clockJumps : null;
     }
 
     public long wallClockMicros() {

@@ -9,6 +9,9 @@ public interface SpoolPort {
     /** Returns how far settled times stay behind the clock. It is the same on all nodes. */
     long settleLagMicros();
 
+    /** Reads a clock that runs on while the process pauses, and is never set. */
+    long monotonicMicros();
+
     /**
      * Makes durable what the spool was given so far. It does not wait for room, and it completes
      * also where the disk fails.

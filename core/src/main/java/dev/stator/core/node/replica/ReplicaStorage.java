@@ -9,6 +9,7 @@ import dev.stator.core.node.port.ShardPort;
 import dev.stator.core.node.port.SplitLimits;
 import dev.stator.core.node.port.SpoolPort;
 import dev.stator.core.partition.ChangeReading;
+import dev.stator.core.partition.ClockJumps;
 import dev.stator.core.partition.Partition;
 import dev.stator.core.partition.PartitionHost;
 import dev.stator.core.partition.PartitionHost.Collector;
@@ -512,6 +513,11 @@ public final class ReplicaStorage implements PartitionHost {
     @Override
     public long wallClockMillis() {
         return shard.port().wallClockMillis();
+    }
+
+    @Override
+    public @Nullable ClockJumps clockJumps() {
+        return shard.clockJumps();
     }
 
     @Override

@@ -60,7 +60,8 @@ public final class Marks {
                                     partition.committedLsn(),
                                     partition.descriptor().range(),
                                     settledMicros.getAsLong(),
-                                    mayGoOn ? 0 : demand));
+                                    mayGoOn ? 0 : demand,
+                                    partition.datingOfMark(settledMicros.getAsLong())));
         }
     }
 }

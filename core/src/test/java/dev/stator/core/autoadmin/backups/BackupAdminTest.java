@@ -76,7 +76,8 @@ class BackupAdminTest {
                                     isFull,
                                     lostMoments,
                                     lostPins,
-                                    retentionMicros);
+                                    retentionMicros,
+                                    Map.of());
             nodes.put(id, node);
             host.archive = Optional.of(node);
             host.worker = node;

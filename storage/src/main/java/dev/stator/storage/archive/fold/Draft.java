@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.fold;
 
+import dev.stator.core.format.Dating;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
@@ -42,6 +43,7 @@ final class Draft {
     private final Findings findings;
     private final RetentionClock retention;
     private final Holds holds;
+    private final WrongClocks clocks;
 
     /** See {@link DamagedParts}. It is that of the last manifest. */
     private final Set<Layer.Id> quarantined = new HashSet<>();
@@ -75,6 +77,9 @@ final class Draft {
         findings = new Findings(manifest.findings());
         retention = new RetentionClock(manifest.head().retentionMicros());
         holds = new Holds(manifest, options.isShared());
+        clocks = new WrongClocks(this, manifest.head());
+        nowMicros = finishedMicros;
+        clocks.open();
     }
 
     /** Returns the wall clock at the beginning of the step. */
@@ -85,6 +90,23 @@ final class Draft {
     /** Returns the time by which things expire. No jump of the wall clock advances it. */
     long retentionMicros() {
         return Math.min(nowMicros, retention.micros());
+    }
+
+    WrongClocks clocks() {
+        return clocks;
+    }
+
+    /** Returns whether no archivist follows this draft. */
+    boolean isLast() {
+        return takesEveryTable;
+    }
+
+    /**
+     * Returns whether the wall clock has lately gone back below a time that it had reached
+     * steadily.
+     */
+    boolean mayBeBehind() {
+        return !isLast() && retention.micros() - nowMicros > Dating.TOLERANCE_MICROS;
     }
 
     /** Returns the time from which something that ends now is kept, also if the clock is behind. */
@@ -137,6 +159,7 @@ final class Draft {
             tables.values().forEach(table -> table.postponeEnd(endMicros()));
         }
         finishedMicros = nowMicros;
+        clocks.finish();
 
         for (DraftTable table : List.copyOf(tables.values())) {
             if (!table.hasExpired(retentionMicros(), slackMicros(table))) {
@@ -358,6 +381,10 @@ final class Draft {
 
     private boolean isOver(Finding finding) {
         Stream<DraftTable> live = tables.values().stream().filter(table -> !table.hasEnded());
+        if (finding.kind() == Kind.LATE_WRITE) {
+            return live.filter(table -> finding.group().map(table::find).isPresent())
+                    .noneMatch(DraftTable::endsInClockGap);
+        }
         if (finding.kind() == Kind.TOO_LARGE) {
             return !isFull && live.noneMatch(DraftTable::isGivenUp);
         }

@@ -37,6 +37,7 @@ final class DraftChain {
     private static final int BASES_MAX = 3;
 
     private final GroupId group;
+    private final GroupClock clock = new GroupClock();
 
     /** Its end is not kept up: see {@link #span}. */
     private @Nullable Span span;
@@ -99,6 +100,10 @@ final class DraftChain {
 
     GroupId group() {
         return group;
+    }
+
+    GroupClock clock() {
+        return clock;
     }
 
     long reachedLsn() {
@@ -242,8 +247,8 @@ final class DraftChain {
         splits.headMap(lsn, true).clear();
     }
 
-    void beginLater(long fromMicros) {
-        if (span != null && span.fromMicros() < fromMicros) {
+    void beginBy(long fromMicros) {
+        if (span != null && span.fromMicros() > fromMicros) {
             span = new Span(span.range(), span.floor(), fromMicros, 0);
         }
     }

@@ -2,6 +2,7 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.model.key.KeyRange;
 import dev.stator.storage.archive.layer.Layer;
+import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.manifest.Doubt;
 import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Span;
@@ -29,7 +30,7 @@ final class DraftDoubts {
                         part.number(),
                         keys,
                         floorsOf(table.allSpans(), keys),
-                        part.oldestMicrosOf(table.id()).orElseThrow(),
+                        table.clocks().countsFrom(part.oldestMicrosOf(table.id()).orElseThrow()),
                         false));
     }
 
@@ -67,6 +68,18 @@ final class DraftDoubts {
                                                     keys,
                                                     within.isEmpty() ? doubt.floors() : others))));
         }
+    }
+
+    /** Lost versions may count before their timestamps from now on. */
+    void countFrom(Clocks clocks) {
+        all.replaceAll(doubt ->
+                new Doubt(
+                        doubt.layer(),
+                        doubt.part(),
+                        doubt.range(),
+                        doubt.floors(),
+                        clocks.countsFrom(doubt.fromMicros()),
+                        doubt.isAccepted()));
     }
 
     private List<Doubt> take(Predicate<Doubt> isTaken) {

@@ -1,12 +1,15 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.Dating;
+import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchivedMoments.Reach;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.manifest.FrozenPin;
 import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Span;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link TableHistory} as the archivist changes it. */
 final class DraftTable {
+    /** With so many for each group, the gap of a further jump lasts until its time has come. */
+    private static final int CORRECTIONS_MAX = 64;
+
     private final TableId id;
     private long periodMicros;
     private long horizonMicros;
@@ -35,6 +41,8 @@ final class DraftTable {
     private List<Long> pins = List.of();
     private final List<FrozenPin> frozen = new ArrayList<>();
     private final List<Span> ended = new ArrayList<>();
+    private final List<Clocks.Correction> corrections = new ArrayList<>();
+    private final List<Long> sparedPins = new ArrayList<>();
     private final DraftDoubts doubts = new DraftDoubts();
     private final NavigableMap<GroupId, DraftChain> chains = new TreeMap<>();
 
@@ -60,6 +68,9 @@ final class DraftTable {
         ended.addAll(table.ended());
         doubts.all().addAll(table.doubts());
         table.chains().forEach(chain -> chains.put(chain.group(), new DraftChain(chain)));
+        table.clocks().groups().forEach(group -> chain(group.id()).clock().load(group));
+        corrections.addAll(table.clocks().corrections());
+        sparedPins.addAll(table.clocks().sparedPins());
     }
 
     TableHistory toHistory() {
@@ -72,7 +83,17 @@ final class DraftTable {
                 frozen,
                 ended,
                 chains.values().stream().map(DraftChain::toChain).toList(),
-                doubts.all());
+                doubts.all(),
+                clocks());
+    }
+
+    private Clocks clocks() {
+        return new Clocks(
+                chains.values().stream()
+                        .map(chain -> chain.clock().toGroup(chain.group()))
+                        .toList(),
+                List.copyOf(corrections),
+                List.copyOf(sparedPins));
     }
 
     TableId id() {
@@ -117,6 +138,10 @@ final class DraftTable {
 
     // ---- Reach
 
+    long highestMicros() {
+        return highestMicros;
+    }
+
     /** Notes the timestamp of a change that the layers get. */
     void stamped(long micros) {
         highestMicros = Math.max(highestMicros, micros);
@@ -143,7 +168,13 @@ final class DraftTable {
     void settleIfLast() {
         if (reach().demand() == ArchiveRecord.Mark.LAST) {
             long micros = highestMicros + TimeUnit.MILLISECONDS.toMicros(1);
-            chains.values().forEach(chain -> chain.add(new Chain.Mark(chain.reachedLsn(), micros)));
+            for (DraftChain chain : chains.values()) {
+                chain.add(new Chain.Mark(chain.reachedLsn(), micros));
+                chain.clock()
+                        .endGaps(
+                                new Clocks.Reading(chain.reachedLsn(), highestMicros),
+                                highestMicros);
+            }
         }
     }
 
@@ -162,6 +193,7 @@ final class DraftTable {
                 end(upper);
             } else {
                 child.begin(upper, split.lsn());
+                child.clock().inherit(parent.clock(), split.lsn());
                 child.add(new Chain.Mark(split.lsn(), settled));
                 child.thinnedBelow(parent.exactFromLsn());
                 handOver(child);
@@ -182,7 +214,7 @@ final class DraftTable {
     }
 
     void beginAt(DraftChain chain, ArchiveRecord.BaseEnd base) {
-        stamped(base.validFromMicros());
+
         end(chain.span());
         chain.begin(
                 new Span(base.range(), Rank.ofBase(base.lsn()), base.validFromMicros(), 0),
@@ -213,21 +245,6 @@ final class DraftTable {
         frozen.removeIf(pin -> pin.micros() >= fromMicros && isAffected.test(pin.span().range()));
     }
 
-    /**
-     * Makes a gap in a chain's keys, after which its span goes on from the same floor. Returns
-     * whether the span had moments in it.
-     */
-    boolean leaveOut(DraftChain chain, long fromMicros, long toMicros) {
-        Span span = chain.span();
-        if (span == null) {
-            return false;
-        }
-        end(span);
-        endBefore(range -> range.intersect(span.range()).isPresent(), fromMicros);
-        chain.beginLater(toMicros);
-        return !span.isEmpty() && span.toMicros() >= fromMicros;
-    }
-
     private void endBefore(Predicate<KeyRange> isAffected, long fromMicros) {
         ended.replaceAll(span ->
                 isAffected.test(span.range())
@@ -236,37 +253,88 @@ final class DraftTable {
         ended.removeIf(Span::isEmpty);
     }
 
-    /**
-     * The clocks have gone back to about a time, and what lies beyond a limit was ahead. Returns
-     * false if the horizon was: merges may then have dropped what the present needs, so the table
-     * begins anew.
-     */
-    boolean turnBack(long micros, long limitMicros) {
-        for (DraftChain chain : chains.values()) {
-            freeze(chain, chain.reachedLsn(), horizonMicros <= limitMicros ? micros : 0);
+    // ---- Wrong clocks
+
+    /** Replaces a chain's marks, which have been ahead since a time, by its last one. */
+    void turnBack(DraftChain chain, long sinceMicros, long nowMicros) {
+        GroupClock clock = chain.clock();
+        long micros = clock.mark.micros();
+        freeze(chain, Math.min(sinceMicros, clock.settledMicros + 1));
+        ended.replaceAll(span ->
+                span.toMicros() > micros && span.range().intersect(chain.range()).isPresent()
+                        ? span.to(sinceMicros - 1)
+                        : span);
+        ended.removeIf(Span::isEmpty);
+        chain.forgetMarks();
+        chain.add(new Chain.Mark(clock.mark.lsn(), clock.settledMicros));
+        if (horizonMicros > nowMicros) {
+            // Merges have kept the last version of each key, which is all that the present needs.
+            horizonMicros = micros - 1;
         }
-        ended.replaceAll(span -> span.toMicros() > limitMicros ? span.to(micros) : span);
-        if (horizonMicros <= limitMicros) {
-            return true;
-        }
-        List<FrozenPin> kept = List.copyOf(frozen);
-        distrust(_ -> true, 0);
-        frozen.addAll(kept);
-        chains.values().forEach(DraftChain::forgetMarks);
-        horizonMicros = 0;
-        return false;
     }
 
     /**
-     * Keeps the entries above an LSN out of the whole pins from a moment on. Only a wrong clock
-     * stamps such an entry with a time that the chain has settled.
+     * Lets all changes of a chain up to an LSN count from the last moment before a time.
+     *
+     * @param limitMicros the gaps that end by then stay
      */
-    void freeze(DraftChain chain, long lsn, long fromMicros) {
+    void correct(DraftChain chain, Clocks.Reading whole, long limitMicros) {
+        if (corrections.size() >= CORRECTIONS_MAX * chains.size()) {
+            return;
+        }
+        GroupClock clock = chain.clock();
+        long from = whole.micros() - 1;
+        corrections.add(
+                new Clocks.Correction(
+                        chain.range(),
+                        Rank.ofBase(whole.lsn()),
+                        from,
+                        clock.highest.micros(),
+                        wholePinsIn(new Gap(from, Gap.OPEN))));
+        doubts.countFrom(clocks());
+        chain.beginBy(from);
+        clock.endGaps(new Clocks.Reading(whole.lsn(), from), limitMicros);
+        clock.highest = new Clocks.Reading(whole.lsn(), from + Dating.TOLERANCE_MICROS);
+        highestMicros = 0;
+        chains.values().forEach(each -> stamped(each.clock().highest.micros()));
+    }
+
+    List<Clocks.Correction> corrections() {
+        return corrections;
+    }
+
+    /** A backup has its writes whatever the clocks were, so a new gap does not take it. */
+    void sparePinsIn(Gap gap) {
+        if (pins.stream().anyMatch(pin -> gap.contains(pin) && !sparedPins.contains(pin))) {
+            wholePinsIn(gap).stream()
+                    .filter(pin -> !sparedPins.contains(pin))
+                    .forEach(sparedPins::add);
+        }
+    }
+
+    private List<Long> wholePinsIn(Gap gap) {
+        return toHistory().without(List.of()).wholePins().stream().filter(gap::contains).toList();
+    }
+
+    /** Returns whether a group's marks have not passed the gaps that wrong clocks have left. */
+    boolean endsInClockGap() {
+        return chains.values().stream()
+                .anyMatch(chain ->
+                        chain.hasSpan()
+                                && chain.clock()
+                                        .refusesAny(
+                                                new Gap(
+                                                        chain.settledMicros(chain.reachedLsn()) + 2,
+                                                        Gap.OPEN)));
+    }
+
+    /** Keeps later entries out of the whole pins from a moment on, whose times will come again. */
+    private void freeze(DraftChain chain, long fromMicros) {
         Span own = chain.span();
         if (pins.isEmpty() || pins.getLast() < fromMicros || own == null) {
             return;
         }
-        long lastLsn = Math.min(lsn, chain.reachedLsn());
+        long lastLsn = chain.reachedLsn();
         List<Span> spans = new ArrayList<>(ended);
         spans.add(own.to(chain.settledMicros(lastLsn)));
         List<FrozenPin> added = new ArrayList<>();
@@ -354,6 +422,7 @@ final class DraftTable {
                         .sorted()
                         .toList();
         frozen.removeIf(pin -> Collections.binarySearch(pins, pin.micros()) < 0);
+        sparedPins.retainAll(pins);
         return !pins.equals(before);
     }
 
@@ -389,6 +458,16 @@ final class DraftTable {
 
     private void forgetBefore(long micros) {
         horizonMicros = Math.max(horizonMicros, micros);
+        corrections.removeIf(each ->
+                each.highestMicros() < horizonMicros && pins.stream().noneMatch(each::appliesAt));
+        for (DraftChain chain : chains.values()) {
+            chain.clock()
+                    .refusals
+                    .removeIf(each ->
+                            each.gap().toMicros() < horizonMicros
+                                    && pins.stream().noneMatch(each.gap()::contains));
+            chain.clock().silences.removeIf(silence -> silence.toMicros() < horizonMicros);
+        }
         ended.removeIf(
                 span -> span.toMicros() < horizonMicros && pins.stream().noneMatch(span::contains));
     }

@@ -1,7 +1,6 @@
 package dev.stator.storage.archive.fold;
 
 import dev.stator.core.format.ArchiveRecord;
-import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.replication.NodeId;
 import dev.stator.storage.archive.layer.Epoch;
@@ -11,21 +10,15 @@ import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.log.LogObjectName;
 import dev.stator.storage.archive.log.LogObjectReader;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.ObjectStore;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Reads log objects, notes their records in the chains, and sorts the new versions into layers. */
 final class Fold {
     private static final int OBJECTS_PER_STEP_MAX = 64;
-
-    /** A leader gives up a promise that its clock has fallen so far behind. */
-    private static final long MARK_AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
-
-    /** An older mark says nothing about its leader's present clock. */
-    private static final long MARK_AGE_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
 
     /** A step reads at most so many times the buffer's size, since most of it is copies. */
     private static final int READ_FACTOR = 4;
@@ -148,9 +141,10 @@ final class Fold {
         switch (record) {
             case ArchiveRecord.Entry entry -> {
                 if (isNew(table, chain, entry)) {
-                    buffer.add(table.id(), Rank.ofEntry(entry.lsn()), entry.versions());
-                    entry.versions().forEach(version -> table.stamped(version.timestampMicros()));
-                    checkPromise(table, chain, entry);
+                    buffer.add(
+                            table.id(),
+                            Rank.ofEntry(entry.lsn()),
+                            draft.clocks().take(table, chain, entry));
                 }
             }
             case ArchiveRecord.Split split -> {
@@ -160,7 +154,7 @@ final class Fold {
             }
             case ArchiveRecord.Mark mark -> {
                 table.beginIfWhole(chain, mark.range(), mark.lsn());
-                settle(table, chain, mark);
+                draft.clocks().take(table, chain, mark);
                 chain.noteDemand(mark);
             }
             case ArchiveRecord.BasePage page -> {
@@ -171,55 +165,16 @@ final class Fold {
             case ArchiveRecord.BaseEnd end -> {
                 table.beginIfWhole(chain, end.range(), end.lsn());
                 if (chain.addEnd(node, end)) {
+                    draft.clocks()
+                            .stamped(
+                                    table,
+                                    chain,
+                                    new Clocks.Reading(end.lsn(), end.validFromMicros()));
                     table.beginAt(chain, end);
                 }
             }
         }
         table.handOver(chain);
-    }
-
-    /**
-     * A leader whose clock is far behind stamps writes with settled times. Restores would have such
-     * a write at moments before it was made, which was at some time up to now.
-     */
-    private void checkPromise(DraftTable table, DraftChain chain, ArchiveRecord.Entry entry) {
-        long settled = chain.settledMicros(entry.lsn() - 1);
-        for (Version version : entry.versions()) {
-            long micros = version.timestampMicros();
-            table.freeze(chain, entry.lsn() - 1, micros);
-            if (micros <= settled
-                    && settled <= draft.nowMicros() + MARK_AHEAD_MICROS_MAX
-                    && table.leaveOut(chain, micros, Math.max(settled + 1, draft.nowMicros()))) {
-                String detail =
-                        "the write with LSN %d is stamped %d ms before the settled time, so a leader's clock is wrong"
-                                .formatted(
-                                        entry.lsn(),
-                                        TimeUnit.MICROSECONDS.toMillis(settled - micros));
-                draft.found(Kind.LATE_WRITE, chain, entry.lsn(), detail);
-            }
-        }
-    }
-
-    /** A fresh mark that agrees with this clock shows that promises beyond both are given up. */
-    private void settle(DraftTable table, DraftChain chain, ArchiveRecord.Mark mark) {
-        long limitMicros = draft.nowMicros() + MARK_AHEAD_MICROS_MAX;
-        long freshMicros = draft.nowMicros() - MARK_AGE_MICROS_MAX;
-        if (mark.settledMicros() > limitMicros) {
-            return;
-        }
-        if (mark.settledMicros() >= freshMicros
-                && chain.settledMicros(Long.MAX_VALUE) > limitMicros) {
-            boolean keepsWindow = table.turnBack(freshMicros, limitMicros);
-            chain.forgetMarks();
-            if (!keepsWindow) {
-                draft.found(
-                        Kind.HOLE,
-                        chain,
-                        mark.lsn(),
-                        "the clocks were ahead by more than the window, which has ended it");
-            }
-        }
-        chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
     }
 
     /** Notes the first copy of an entry, and compares every other with it. */

@@ -29,6 +29,7 @@ final class Published {
     private final List<Window> windows = new ArrayList<>();
     private final Map<TableId, Reach> reaches;
     private final Set<Pin> wholePins = new HashSet<>();
+    private final Map<TableId, List<Gap>> clockGaps = new HashMap<>();
     private final Set<TableId> givenUp = new HashSet<>();
     private final List<ArchivedMoments.Loss> losses = new ArrayList<>();
     private final Map<Pin, String> lostPins = new HashMap<>();
@@ -50,6 +51,7 @@ final class Published {
         for (TableHistory table : manifest.tables()) {
             table.window(retentionMicros() - table.retention().periodMicros())
                     .ifPresent(windows::add);
+            clockGaps.put(table.id(), table.clocks().gaps());
             Losses lost = new Losses(manifest, table);
             losses.addAll(lost.ofWindow(retentionMicros() - table.retention().periodMicros()));
             lost.ofPins()
@@ -75,7 +77,14 @@ final class Published {
 
     ArchivedMoments moments(boolean isFull) {
         return new ArchivedMoments(
-                wholePins, reaches, givenUp, isFull, losses, lostPins, retentionMicros());
+                wholePins,
+                reaches,
+                givenUp,
+                isFull,
+                losses,
+                lostPins,
+                retentionMicros(),
+                clockGaps);
     }
 
     ArchiveStatus.Manifest summary() {

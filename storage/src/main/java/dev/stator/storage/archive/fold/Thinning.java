@@ -8,6 +8,7 @@ import dev.stator.replication.Invariants;
 import dev.stator.storage.archive.layer.LayerKey;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.manifest.FrozenPin;
 import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Span;
@@ -31,11 +32,13 @@ import java.util.Set;
  *   <li>the table is kept for its pins alone, and none of them shows it.
  * </ul>
  *
- * The version that a frozen pin shows stays in any case.
+ * The version that a frozen pin shows stays in any case, and so does one that counts at a pin
+ * before its timestamp.
  */
 final class Thinning {
     private final TableHistory table;
     private final long[] pins;
+    private final List<Clocks.Correction> pinnedCorrections;
     private final boolean keepsPinsOnly;
     private final NavigableMap<PlacementKey, List<Span>> spans;
     private final NavigableMap<PlacementKey, List<Chain>> chains;
@@ -47,6 +50,7 @@ final class Thinning {
     /** The lowest floor that a chain without a span may get. */
     private long waitingFloor = Long.MAX_VALUE;
 
+    private Bytes key = Bytes.EMPTY;
     private Bytes sliceEnd = Bytes.EMPTY;
     private List<Span> sliceSpans = List.of();
     private List<Chain> sliceChains = List.of();
@@ -65,6 +69,10 @@ final class Thinning {
 
     Thinning(TableHistory table, Map<GroupId, Long> exactFrom) {
         this.table = table;
+        pinnedCorrections =
+                table.clocks().corrections().stream()
+                        .filter(each -> table.pins().stream().anyMatch(each::appliesAt))
+                        .toList();
         this.exactFrom = exactFrom;
         pins = table.pins().stream().mapToLong(Long::longValue).toArray();
         keepsPinsOnly = pins.length > 0 && table.keepsPinsOnly();
@@ -86,6 +94,7 @@ final class Thinning {
     }
 
     void beginKey(Bytes key) {
+        this.key = key;
         hiddenFromMicros = Long.MAX_VALUE;
         keptFromMicros = Long.MAX_VALUE;
         unmet.clear();
@@ -111,6 +120,11 @@ final class Thinning {
                 mayCount(rank)
                         && (keepsPinsOnly ? isPinned(timestampMicros) : !isHidden(timestampMicros));
         keeps |= !unmet.isEmpty() && unmet.removeIf(pin -> pin.takes(rank, timestampMicros));
+        keeps =
+                keeps
+                        || (!pinnedCorrections.isEmpty()
+                                && mayCount(rank)
+                                && Clocks.covers(pinnedCorrections, key, rank, timestampMicros));
         if (!keeps) {
             checkUnseen(rank, timestampMicros);
         } else if (!Rank.isOfBase(rank)) {

@@ -7,6 +7,7 @@ import dev.stator.core.format.ArchiveRecord.Entry;
 import dev.stator.core.format.ArchiveRecord.Mark;
 import dev.stator.core.format.ArchiveRecord.Split;
 import dev.stator.core.format.ArchiveRecord.Version;
+import dev.stator.core.format.Dating;
 import dev.stator.model.Bytes;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
@@ -22,7 +23,7 @@ import java.util.List;
  * Encodes the records of the spool and of log objects. Numbers are varints unless a size is given.
  *
  * <pre>
- * record     kind(1) group table lsn, then by kind
+ * record     kind(1) group table lsn [dating], then by kind. With a dating, the kind is 16 higher
  *   1 entry      versions
  *   2 split      child range
  *   3 mark       range settled(8) last(1)
@@ -38,6 +39,7 @@ public final class ArchiveRecordCodec {
     private static final int MARK = 3;
     private static final int BASE_PAGE = 4;
     private static final int BASE_END = 5;
+    private static final int DATED = 16;
 
     private static final int VERSION_BYTES_MIN = 2 + Long.BYTES;
 
@@ -77,10 +79,13 @@ public final class ArchiveRecordCodec {
     }
 
     private static void writeHead(BinaryWriter writer, int kind, ArchiveRecord record) {
-        writer.writeByte(kind);
+        writer.writeByte(record.dating().isPresent() ? kind | DATED : kind);
         writer.writeVarint(record.group().value());
         writer.writeVarint(record.table().value());
         writer.writeVarint(record.lsn());
+        if (record.dating().isPresent()) {
+            record.dating().write(writer);
+        }
     }
 
     private static void writeVersions(BinaryWriter writer, List<Version> versions) {
@@ -119,19 +124,24 @@ public final class ArchiveRecordCodec {
         if (lsn < 0) {
             throw new MalformedEncodingException("a record with the LSN " + lsn);
         }
+        Dating dating =
+                kind == (ENTRY | DATED) || kind == (MARK | DATED)
+                        ? Dating.read(reader)
+                        : Dating.NONE;
         return switch (kind) {
-            case ENTRY -> new Entry(group, table, lsn, readVersions(reader));
+            case ENTRY, ENTRY | DATED -> new Entry(group, table, lsn, readVersions(reader), dating);
             case SPLIT ->
                     new Split(
                             group, table, lsn, new GroupId(reader.readVarint()), readRange(reader));
-            case MARK ->
+            case MARK, MARK | DATED ->
                     new Mark(
                             group,
                             table,
                             lsn,
                             readRange(reader),
                             reader.readFixed64(),
-                            reader.readVarint());
+                            reader.readVarint(),
+                            dating);
             case BASE_PAGE ->
                     new BasePage(
                             group,

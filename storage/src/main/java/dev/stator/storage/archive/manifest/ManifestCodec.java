@@ -3,6 +3,7 @@ package dev.stator.storage.archive.manifest;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -236,6 +237,7 @@ final class ManifestCodec {
         list(out, table.chains(), chain -> write(out, chain));
         if (version >= 2) {
             list(out, table.doubts(), doubt -> write(out, doubt));
+            write(out, table.clocks());
         }
     }
 
@@ -253,7 +255,72 @@ final class ManifestCodec {
                 list(in, () -> new FrozenPin(span(in), in.readVarint())),
                 list(in, () -> span(in)),
                 list(in, () -> chain(in)),
-                version >= 2 ? list(in, () -> doubt(in)) : List.of());
+                version >= 2 ? list(in, () -> doubt(in)) : List.of(),
+                version >= 2 ? clocks(in) : Clocks.NONE);
+    }
+
+    private static void write(BinaryWriter out, Clocks clocks) {
+        list(
+                out,
+                clocks.groups(),
+                group -> {
+                    numbers(
+                            out,
+                            group.id().value(),
+                            group.highest().lsn(),
+                            group.highest().micros());
+                    numbers(
+                            out,
+                            group.mark().lsn(),
+                            group.mark().micros(),
+                            group.settledMicros(),
+                            group.latestMicros());
+                    list(
+                            out,
+                            group.silences(),
+                            gap -> numbers(out, gap.fromMicros(), gap.toMicros()));
+                    list(
+                            out,
+                            group.refusals(),
+                            each ->
+                                    numbers(
+                                            out,
+                                            each.lsn(),
+                                            each.gap().fromMicros(),
+                                            each.gap().toMicros()));
+                });
+        list(
+                out,
+                clocks.corrections(),
+                each -> {
+                    write(out, each.range());
+                    numbers(out, each.rank(), each.fromMicros(), each.highestMicros());
+                    list(out, each.sparedPins(), out::writeVarint);
+                });
+        list(out, clocks.sparedPins(), out::writeVarint);
+    }
+
+    private static Clocks clocks(BinaryReader in) {
+        Supplier<Gap> gap = () -> new Gap(in.readVarint(), in.readVarint());
+        Supplier<Clocks.Group> group =
+                () ->
+                        new Clocks.Group(
+                                group(in),
+                                new Clocks.Reading(in.readVarint(), in.readVarint()),
+                                new Clocks.Reading(in.readVarint(), in.readVarint()),
+                                in.readVarint(),
+                                in.readVarint(),
+                                list(in, gap),
+                                list(in, () -> new Clocks.Refusal(in.readVarint(), gap.get())));
+        Supplier<Clocks.Correction> correction =
+                () ->
+                        new Clocks.Correction(
+                                range(in),
+                                in.readVarint(),
+                                in.readVarint(),
+                                in.readVarint(),
+                                list(in, in::readVarint));
+        return new Clocks(list(in, group), list(in, correction), list(in, in::readVarint));
     }
 
     private static void write(BinaryWriter out, Chain chain) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * What the archive has of one table.
  *
- * @param highestMicros the highest timestamp of all changes that were folded
+ * @param highestMicros the time from which all changes count that were folded
  * @param pins the moments that are kept although they may lie before the horizon, in order
  * @param ended the spans that no chain prolongs
  */
@@ -23,7 +23,8 @@ public record TableHistory(
         List<FrozenPin> frozen,
         List<Span> ended,
         List<Chain> chains,
-        List<Doubt> doubts) {
+        List<Doubt> doubts,
+        Clocks clocks) {
 
     public TableHistory {
         pins = List.copyOf(pins);
@@ -78,7 +79,15 @@ public record TableHistory(
         List<Span> soundSpans =
                 spans().stream().flatMap(span -> Doubt.cut(span, counted).stream()).toList();
         return new TableHistory(
-                id, retention, highestMicros, pins, soundPins, soundSpans, List.of(), List.of());
+                id,
+                retention,
+                highestMicros,
+                pins,
+                soundPins,
+                soundSpans,
+                List.of(),
+                List.of(),
+                clocks);
     }
 
     public boolean isInDoubt(Span span) {
@@ -101,7 +110,10 @@ public record TableHistory(
      * Returns the moments from the given one on at which spans cover all keys, if there are any.
      */
     public Optional<Window> window(long notBeforeMicros) {
-        return windowOf(sound().spans(), Math.max(notBeforeMicros, retention.horizonMicros()));
+        return windowOf(
+                sound().spans(),
+                clocks.gaps(),
+                Math.max(notBeforeMicros, retention.horizonMicros()));
     }
 
     /** Returns the pins at which spans cover all keys. */
@@ -109,8 +121,11 @@ public record TableHistory(
         if (pins.isEmpty()) {
             return pins;
         }
-        return windowOf(sound().allSpans(), 0)
-                .map(all -> pins.stream().filter(all::contains).toList())
+        return windowOf(sound().allSpans(), List.of(), 0)
+                .map(all ->
+                        pins.stream()
+                                .filter(pin -> all.contains(pin) && !clocks.refuses(pin))
+                                .toList())
                 .orElse(List.of());
     }
 
@@ -123,8 +138,13 @@ public record TableHistory(
                 && chains.stream().allMatch(Chain::needsNoVersion);
     }
 
-    private Optional<Window> windowOf(List<Span> spans, long first) {
+    private Optional<Window> windowOf(List<Span> spans, List<Gap> refused, long first) {
         List<Gap> uncovered = new ArrayList<>();
+        for (Gap gap : refused) {
+            if (gap.toMicros() > first) {
+                uncovered.add(new Gap(Math.max(first, gap.fromMicros()), gap.toMicros()));
+            }
+        }
         for (List<Span> slice : KeySlices.of(spans, Span::range).values()) {
             slice.sort(Comparator.comparingLong(Span::fromMicros));
             long next = first;

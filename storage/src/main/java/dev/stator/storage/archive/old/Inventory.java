@@ -12,11 +12,13 @@ import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
+import dev.stator.core.format.Dating;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.transactions.TransactionLedger;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ClusterRestore.Entry;
@@ -106,10 +108,17 @@ public final class Inventory {
         return momentsOf(record.id()).within(sinceMillis(record.table()), system.latestMillis());
     }
 
-    /** Returns when a table began to serve clients. */
-    private static long sinceMillis(TableDescriptor table) {
+    /**
+     * Returns when a table began to serve clients, or zero if a clock that was ahead has said so.
+     */
+    private long sinceMillis(TableDescriptor table) {
         TableSettings.Restored restored = table.settings().restored();
-        return restored == null ? table.identity().createdAtMillis() : restored.endedMillis();
+        long millis =
+                restored == null ? table.identity().createdAtMillis() : restored.endedMillis();
+        return TimeUnit.MILLISECONDS.toMicros(millis - system.latestMillis())
+                        > Dating.SHORT_JUMP_MICROS
+                ? 0
+                : millis;
     }
 
     /**
@@ -133,6 +142,7 @@ public final class Inventory {
                                     Instant.ofEpochMilli(at),
                                     Instant.ofEpochMilli(system.latestMillis()),
                                     causes()
+                                            + wrongClock(TableId.NONE, at)
                                             + earlierEpochs(at, at)
                                                     .map(note -> "; " + note)
                                                     .collect(Collectors.joining())));
@@ -176,6 +186,13 @@ public final class Inventory {
                 .filter(record -> whyClosed(record).isEmpty())
                 .map(record -> planned(record, State.READY, ""))
                 .toList();
+    }
+
+    private String wrongClock(TableId table, long millis) {
+        TableHistory history = histories.get(table);
+        return history != null && history.clocks().refuses(Moments.microsOf(millis))
+                ? "; " + ArchivedMoments.WRONG_CLOCK
+                : "";
     }
 
     private String causes() {
@@ -488,6 +505,7 @@ public final class Inventory {
                                 + damageAt(record.id(), Moments.microsOf(atMillis))
                                         .map(cause -> "; " + cause)
                                         .orElse("")
+                                + wrongClock(record.id(), atMillis)
                         : "it was not archived");
     }
 

@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.old;
 
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.storage.archive.fold.LastFold;
@@ -16,6 +17,8 @@ import dev.stator.storage.archive.manifest.TableHistory;
 import dev.stator.storage.archive.objects.DamagedObjectException;
 import dev.stator.storage.archive.objects.MissingObjectException;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -300,7 +303,9 @@ public final class OldArchive implements AutoCloseable {
         Manifest manifest = done.finish();
         List<Finding> findings =
                 manifest.findings().stream()
-                        .filter(finding -> finding.isOpen() || isNew(finding))
+                        .filter(finding ->
+                                finding.isOpen()
+                                        || (isNew(finding) && finding.kind() != Kind.LATE_WRITE))
                         .toList();
         boolean mayBeOvertaken =
                 folds < FOLDS_MAX && done.unfolded() > 0 && findings.stream().anyMatch(this::isNew);
@@ -312,6 +317,7 @@ public final class OldArchive implements AutoCloseable {
             return;
         }
         List<String> notes = notes(done);
+        clockGaps(manifest).ifPresent(notes::add);
         List<String> damage = new ArrayList<>(manifestDamage);
         if (checks) {
             checkManifest(published.head().number()).ifPresent(damage::add);
@@ -341,6 +347,18 @@ public final class OldArchive implements AutoCloseable {
         deleteAllBut(manifest);
         folds = 0;
         isCurrent = true;
+    }
+
+    private static Optional<String> clockGaps(Manifest manifest) {
+        return manifest.tables().stream()
+                .flatMap(table -> table.clocks().gaps().stream())
+                .map(gap -> Math.min(gap.toMicros(), manifest.head().publishedMicros()))
+                .max(Long::compare)
+                .map(micros ->
+                        "some moments before %s are refused: %s"
+                                .formatted(
+                                        Instant.EPOCH.plus(micros, ChronoUnit.MICROS),
+                                        ArchivedMoments.WRONG_CLOCK));
     }
 
     private boolean isNew(Finding finding) {

@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.read;
 
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
@@ -7,6 +8,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.storage.archive.layer.LayerCursor;
 import dev.stator.storage.archive.layer.Rank;
 import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Clocks;
 import dev.stator.storage.archive.manifest.FrozenPin;
 import dev.stator.storage.archive.manifest.KeySlices;
 import dev.stator.storage.archive.manifest.Losses;
@@ -31,7 +33,11 @@ import java.util.function.Function;
  *
  * @param ranks by the first key of each slice of the table
  */
-record Selection(TableId table, NavigableMap<PlacementKey, Ranks> ranks, long microsMax) {
+record Selection(
+        TableId table,
+        NavigableMap<PlacementKey, Ranks> ranks,
+        long microsMax,
+        List<Clocks.Correction> corrections) {
     /** The versions that count above the floor, up to the ceiling. */
     record Ranks(long floor, long ceiling) {}
 
@@ -96,7 +102,18 @@ record Selection(TableId table, NavigableMap<PlacementKey, Ranks> ranks, long mi
             throw new NotRestorableException(
                     "the window of " + id + " has not reached " + moment, true);
         }
-        return new Selection(id, ranks, micros);
+        if (table.clocks().refuses(micros)) {
+            throw new NotRestorableException(
+                    "no window of %s has %s: %s"
+                            .formatted(id, moment, ArchivedMoments.WRONG_CLOCK));
+        }
+        return new Selection(
+                id,
+                ranks,
+                micros,
+                table.clocks().corrections().stream()
+                        .filter(each -> each.appliesAt(micros))
+                        .toList());
     }
 
     /** Returns whether the newest span of a slice begins after the moment. */
@@ -139,7 +156,7 @@ record Selection(TableId table, NavigableMap<PlacementKey, Ranks> ranks, long mi
         }
         NavigableMap<PlacementKey, Ranks> ranks = new TreeMap<>();
         ranks.put(PlacementKey.FIRST, new Ranks(span.floor(), Rank.ofBase(lsn)));
-        return new Selection(table.id(), ranks, Long.MAX_VALUE);
+        return new Selection(table.id(), ranks, Long.MAX_VALUE, List.of());
     }
 
     private static boolean gives(Chain chain, long floor, long lsn) {
@@ -156,9 +173,15 @@ record Selection(TableId table, NavigableMap<PlacementKey, Ranks> ranks, long mi
         return Objects.requireNonNull(ranks.floorEntry(key)).getValue();
     }
 
+    private boolean isCorrected(LayerCursor version) {
+        return !corrections.isEmpty()
+                && Clocks.covers(
+                        corrections, version.key(), version.rank(), version.timestampMicros());
+    }
+
     boolean takes(LayerCursor version, Ranks ofKey) {
         return version.rank() <= ofKey.ceiling()
-                && version.timestampMicros() <= microsMax
+                && (version.timestampMicros() <= microsMax || isCorrected(version))
                 && Rank.counts(version.rank(), ofKey.floor());
     }
 }

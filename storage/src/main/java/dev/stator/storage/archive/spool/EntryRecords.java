@@ -4,7 +4,9 @@ import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.Dating;
 import dev.stator.model.Bytes;
+import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
@@ -22,16 +24,19 @@ public final class EntryRecords {
         if (entry.kind() != LogEntry.Kind.COMMAND) {
             return new ArchiveRecord.Entry(group, table, entry.lsn(), List.of());
         }
-        Command command = CommandCodec.decode(entry.payload());
+        BinaryReader reader = new BinaryReader(entry.payload());
+        Command command = CommandCodec.read(reader);
+        Dating dating = CommandCodec.readDating(reader);
         if (command instanceof Command.SplitOff split) {
             return new ArchiveRecord.Split(group, table, entry.lsn(), split.child(), split.range());
         }
         List<Command.Change> changes = changesOf(command);
         List<Version> versions = new ArrayList<>(changes.size());
         for (Command.Change change : changes) {
-            versions.add(versionOf(change));
+            Version version = versionOf(change);
+            versions.add(dating.isPresent() ? version.at(dating.micros()) : version);
         }
-        return new ArchiveRecord.Entry(group, table, entry.lsn(), versions);
+        return new ArchiveRecord.Entry(group, table, entry.lsn(), versions, dating);
     }
 
     /** Returns the changes of a table's items. Global indexes are rebuilt, and not archived. */

@@ -472,6 +472,7 @@ class ArchivistTest {
         archive.upload(0, log.mark());
         archive.drain();
         archive.jump(second - archive.nowMicros);
+        archive.upload(0, log.mark());
         uploadAndFold(1, "c");
 
         assertThat(log.textsAt(first)).containsExactly("a");
@@ -493,7 +494,7 @@ class ArchivistTest {
     }
 
     @Test
-    void aTableBeginsAnewWhereAllClocksWereAheadByMoreThanItsWindow() throws IOException {
+    void aWindowBeginsAnewWhereItsHorizonWasAhead() throws IOException {
         long first = uploadAndFold(1, "a");
         archive.nowMicros += 100 * DAY;
         archive.upload(0, log.mark());
@@ -502,10 +503,8 @@ class ArchivistTest {
         ArchiveRecord.Entry entry = log.put(1, "b");
         archive.upload(0, entry, log.mark());
 
-        assertThat(archive.drain().windows()).isEmpty();
-        assertThat(findings(true)).containsExactly(Kind.HOLE);
-        archive.upload(0, log.base(entry));
-        archive.drain();
+        assertThat(archive.drain().wantedBases()).isEmpty();
+        assertThat(log.window().contains(first)).isFalse();
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("b");
     }
 

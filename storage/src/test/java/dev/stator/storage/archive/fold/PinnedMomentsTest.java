@@ -114,7 +114,7 @@ class PinnedMomentsTest {
         archive.nowMicros -= 30 * DAY;
         archive.upload(0, log.mark());
 
-        assertThat(archive.drain().wantedBases()).containsExactly(log.group);
+        assertThat(archive.drain().wantedBases()).isEmpty();
         assertKeptThroughMerges(pin, "a");
     }
 

@@ -1,0 +1,113 @@
+package dev.stator.core.partition;
+
+import static dev.stator.core.format.Dating.SHORT_JUMP_MICROS;
+import static dev.stator.core.format.Dating.TOLERANCE_MICROS;
+
+import dev.stator.core.format.Dating;
+import dev.stator.core.format.Dating.Doubt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Notices when a shard's wall clock jumps against the monotonic clock. The shard cannot know
+ * whether the clock was right before the jump or after it, so it doubts the moments between.
+ */
+public final class ClockJumps {
+    /** How long a jump is remembered, and how far back a correction of unknown cause is doubted. */
+    private static final long MEMORY_MICROS = TimeUnit.HOURS.toMicros(1);
+
+    /** A reading of both clocks that takes longer was interrupted. */
+    private static final long READING_MICROS_MAX = TOLERANCE_MICROS / 4;
+
+    private static final int READINGS_MAX = 3;
+
+    private final LongSupplier wallMicros;
+    private final LongSupplier monotonicMicros;
+    private final long startedMicros;
+
+    /** The last reading of the wall clock, and how far that was above the monotonic clock. */
+    private long lastMicros;
+
+    private long offsetMicros;
+
+    /** The sum of the remembered jumps. */
+    private long aheadMicros;
+
+    /** The length of the last jump, and the wall clock after it. */
+    private long jumpMicros;
+
+    private long landedMicros;
+
+    private Doubt corrected = Doubt.NONE;
+
+    public ClockJumps(LongSupplier wallMicros, LongSupplier monotonicMicros) {
+        this.wallMicros = wallMicros;
+        this.monotonicMicros = monotonicMicros;
+        startedMicros = monotonicMicros.getAsLong();
+        read();
+    }
+
+    private void read() {
+        for (int i = 0; i < READINGS_MAX; i++) {
+            long monotonic = monotonicMicros.getAsLong();
+            long wall = wallMicros.getAsLong();
+            if (monotonicMicros.getAsLong() - monotonic <= READING_MICROS_MAX) {
+                long jump = lastMicros == 0 ? 0 : wall - monotonic - offsetMicros;
+                lastMicros = wall;
+                offsetMicros = wall - monotonic;
+                if (Math.abs(jump) > TOLERANCE_MICROS) {
+                    jumped(jump);
+                }
+                return;
+            }
+        }
+    }
+
+    private void jumped(long micros) {
+        long leftMicros = lastMicros - micros;
+        long lastedMicros = leftMicros - landedMicros;
+        boolean returns =
+                aheadMicros > TOLERANCE_MICROS && Math.abs(jumpMicros + micros) <= TOLERANCE_MICROS;
+        corrected = Doubt.NONE;
+        if (micros < 0 && returns && lastedMicros >= SHORT_JUMP_MICROS) {
+            corrected = new Doubt(lastMicros - lastedMicros, leftMicros, false);
+        } else if (micros < 0 && !returns && -micros <= Dating.CORRECTION_MICROS_MAX) {
+            corrected =
+                    new Doubt(
+                            Math.max(startedMicros + offsetMicros, lastMicros - MEMORY_MICROS),
+                            leftMicros,
+                            false);
+        }
+        aheadMicros = (returns || lastedMicros < MEMORY_MICROS ? aheadMicros : 0) + micros;
+        jumpMicros = micros;
+        landedMicros = lastMicros;
+    }
+
+    /** Returns the doubt about what is made at this reading of the wall clock. */
+    Doubt doubtAt(long nowMicros) {
+        if (nowMicros != lastMicros) {
+            read();
+        }
+        long ageMicros = lastMicros - landedMicros;
+        if (Math.abs(aheadMicros) <= TOLERANCE_MICROS || ageMicros >= MEMORY_MICROS) {
+            return Doubt.NONE;
+        }
+        if (aheadMicros > SHORT_JUMP_MICROS && jumpMicros > SHORT_JUMP_MICROS) {
+            return new Doubt(lastMicros - Math.min(aheadMicros, jumpMicros), landedMicros, true);
+        }
+        long offMicros = Math.abs(aheadMicros) <= SHORT_JUMP_MICROS ? aheadMicros : jumpMicros;
+        return ageMicros < SHORT_JUMP_MICROS && Math.abs(offMicros) <= SHORT_JUMP_MICROS
+                ? new Doubt(
+                        lastMicros - Math.max(0, offMicros),
+                        lastMicros - Math.min(0, offMicros),
+                        false)
+                : Doubt.NONE;
+    }
+
+    /**
+     * Returns the moments that a recent jump back puts in doubt, unless the entries have said so.
+     */
+    Doubt corrected() {
+        return lastMicros - landedMicros < 2 * SHORT_JUMP_MICROS ? corrected : Doubt.NONE;
+    }
+}

@@ -1,0 +1,330 @@
+package dev.stator.storage.archive.fold;
+
+import static dev.stator.core.format.Dating.CORRECTION_MICROS_MAX;
+import static dev.stator.core.format.Dating.SHORT_JUMP_MICROS;
+import static dev.stator.core.format.Dating.TOLERANCE_MICROS;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Version;
+import dev.stator.core.format.Dating;
+import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.storage.archive.manifest.Chain;
+import dev.stator.storage.archive.manifest.Clocks.Reading;
+import dev.stator.storage.archive.manifest.Clocks.Refusal;
+import dev.stator.storage.archive.manifest.Manifest;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps wrong clocks from making a restore wrong. Three things make a gap: a leader's doubt, a mark
+ * whose clock lies below the changes before it, and a write below the settled time. Such a mark
+ * also ends the gap, once its clock is believed: all changes before it then count from its time on.
+ */
+final class WrongClocks {
+    /** A transaction's timestamp may be so far ahead, and a leader keeps a promise that is. */
+    private static final long AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
+
+    /** An older mark says nothing about its leader's present clock. */
+    private static final long MARK_AGE_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
+
+    private final Draft draft;
+    private final Manifest.Head opened;
+
+    WrongClocks(Draft draft, Manifest.Head opened) {
+        this.draft = draft;
+        this.opened = opened;
+    }
+
+    /** A manifest of version 1 shows that timestamps are ahead, but not where or since when. */
+    void open() {
+        long endMicros = endMicros();
+        for (DraftTable table : draft.tables()) {
+            if (opened.version() == 1 && table.highestMicros() > endMicros) {
+                for (DraftChain chain : table.chains()) {
+                    chain.clock().highest = new Reading(chain.reachedLsn(), table.highestMicros());
+                    refuse(table, chain, chain.reachedLsn(), new Gap(0, table.highestMicros()));
+                }
+            }
+        }
+    }
+
+    /** Returns a time that no right timestamp in the draft exceeds, without a look at the clock. */
+    private long endMicros() {
+        return draft.tables().stream()
+                        .filter(table -> !table.hasEnded())
+                        .flatMapToLong(DraftTable::settledTimes)
+                        .map(settled -> settled + SHORT_JUMP_MICROS)
+                        .reduce(opened.publishedMicros(), Math::max)
+                + SHORT_JUMP_MICROS;
+    }
+
+    /**
+     * Returns a new entry's versions. They lie above the settled time, so they change no moment.
+     */
+    List<Version> take(DraftTable table, DraftChain chain, ArchiveRecord.Entry entry) {
+        takeDating(table, chain, entry);
+        long first = chain.settledMicros(entry.lsn() - 1) + 1;
+        long oldest = first;
+        for (Version version : entry.versions()) {
+            oldest = Math.min(oldest, version.timestampMicros());
+            stamped(
+                    table,
+                    chain,
+                    new Reading(entry.lsn(), Math.max(first, version.timestampMicros())));
+        }
+        if (oldest == first) {
+            return entry.versions();
+        }
+        refuse(
+                table,
+                chain,
+                entry.lsn(),
+                new Gap(first - oldest <= CORRECTION_MICROS_MAX ? oldest : first, Gap.OPEN));
+        return entry.versions().stream()
+                .map(version -> version.at(Math.max(first, version.timestampMicros())))
+                .toList();
+    }
+
+    /** Notes the time of a change or a base that the layers get. */
+    void stamped(DraftTable table, DraftChain chain, Reading change) {
+        GroupClock clock = chain.clock();
+        table.stamped(change.micros());
+        see(table, chain, change);
+        if (change.micros() >= clock.highest.micros() || isAhead(change.micros())) {
+            clock.highest =
+                    new Reading(
+                            Math.max(clock.highest.lsn(), change.lsn()),
+                            Math.max(clock.highest.micros(), change.micros()));
+        }
+    }
+
+    /** Takes a mark, unless this clock or a later mark shows that it is ahead. */
+    void take(DraftTable table, DraftChain chain, ArchiveRecord.Mark mark) {
+        GroupClock clock = chain.clock();
+        boolean isLatest = mark.lsn() >= clock.mark.lsn();
+        if (mark.settledMicros()
+                > (isLatest ? draft.nowMicros() : clock.mark.micros()) + AHEAD_MICROS_MAX) {
+            return;
+        }
+        takeDating(table, chain, mark);
+        // This clock stands in for that of a leader that does not tell its own.
+        long micros =
+                mark.dating().isPresent() || draft.isLast() || !isFresh(mark.settledMicros())
+                        ? mark.dating().micros()
+                        : draft.nowMicros();
+        if (isLatest && micros != 0) {
+            clock.mark = new Reading(mark.lsn(), micros);
+            clock.settledMicros = mark.settledMicros();
+            review(table, chain);
+        }
+        see(table, chain, new Reading(mark.lsn(), mark.settledMicros()));
+        chain.add(new Chain.Mark(mark.lsn(), mark.settledMicros()));
+    }
+
+    private void takeDating(DraftTable table, DraftChain chain, ArchiveRecord record) {
+        chain.clock().hasNews = true;
+        if (!record.dating().isPresent()) {
+            return;
+        }
+        Dating.Doubt doubt = record.dating().doubt();
+        if (doubt.isSkipped()) {
+            see(table, chain, new Reading(record.lsn(), doubt.fromMicros() - 1));
+        }
+        see(table, chain, new Reading(record.lsn(), record.dating().micros()));
+        for (Gap possible :
+                doubt.isSkipped() ? chain.clock().silences : List.of(new Gap(0, Gap.OPEN))) {
+            refuse(
+                    table,
+                    chain,
+                    record.lsn(),
+                    new Gap(
+                            Math.max(doubt.fromMicros(), possible.fromMicros()),
+                            Math.min(doubt.toMicros(), possible.toMicros())));
+        }
+    }
+
+    /** Notes a time that the group's log has shown. */
+    private void see(DraftTable table, DraftChain chain, Reading reading) {
+        GroupClock clock = chain.clock();
+        clock.hasNews = true;
+        if (clock.latestMicros == 0) {
+            clock.latestMicros = table.settledTimes().reduce(reading.micros(), Math::min);
+        }
+        if (reading.micros() - clock.latestMicros > SHORT_JUMP_MICROS) {
+            clock.addSilence(reading.micros());
+            Gap silence = clock.silences.getLast();
+            // The clock that was believed may have been behind, and be right again now.
+            if (reading.lsn() <= chain.reachedLsn()
+                    && table.corrections().stream()
+                            .anyMatch(each -> silence.contains(each.highestMicros() - 1))) {
+                refuse(table, chain, reading.lsn(), silence);
+            }
+        }
+        if (reading.lsn() <= chain.reachedLsn()) {
+            clock.latestMicros = Math.max(clock.latestMicros, reading.micros());
+        }
+    }
+
+    /** Judges what has come since the marks. It runs before each manifest. */
+    void finish() {
+        long endMicros = draft.isLast() ? endMicros() : Long.MAX_VALUE;
+        for (DraftTable table : draft.tables()) {
+            for (DraftChain chain : table.chains()) {
+                GroupClock clock = chain.clock();
+                if (clock.mark.micros() == 0
+                        && clock.highest.micros() > endMicros
+                        && chain.hasSpan()
+                        && !table.hasEnded()) {
+                    correctLast(table, chain);
+                } else if (clock.mark.micros() != 0
+                        && (clock.hasNews || (draft.isLast() && !table.hasEnded()))) {
+                    review(table, chain);
+                }
+                clock.hasNews = false;
+            }
+        }
+    }
+
+    /**
+     * No mark will tell when the writes of a lost cluster below the feature level were made. They
+     * count from the last moment that its tables have in common.
+     */
+    private void correctLast(DraftTable table, DraftChain chain) {
+        long own = chain.settledMicros(chain.reachedLsn());
+        long micros =
+                draft.tables().stream()
+                        .filter(other -> !other.hasEnded())
+                        .flatMapToLong(DraftTable::settledTimes)
+                        .filter(settled -> settled >= own - SHORT_JUMP_MICROS)
+                        .reduce(own, Math::min);
+        refuse(table, chain, chain.reachedLsn(), new Gap(wrongSince(chain, micros), Gap.OPEN));
+        table.correct(chain, new Reading(chain.reachedLsn(), micros), micros);
+    }
+
+    /** Holds the clock of a group's last mark against the times before that mark. */
+    private void review(DraftTable table, DraftChain chain) {
+        GroupClock clock = chain.clock();
+        Reading mark = clock.mark;
+        boolean isBefore = clock.highest.lsn() <= mark.lsn();
+        long stamped =
+                isBefore || isAhead(clock.highest.micros() - SHORT_JUMP_MICROS)
+                        ? clock.highest.micros()
+                        : 0;
+        long reached = Math.max(stamped, chain.settledMicros(mark.lsn()));
+        long limitMicros = mark.micros() + AHEAD_MICROS_MAX + TOLERANCE_MICROS;
+        boolean isBelieved =
+                reached >= mark.micros() + AHEAD_MICROS_MAX
+                        && wasAhead(chain, reached, mark.micros());
+        if (stamped > mark.micros() + TOLERANCE_MICROS
+                && (isBelieved
+                        || chain.settledMicros(mark.lsn()) <= mark.micros()
+                        || stamped - mark.micros() <= CORRECTION_MICROS_MAX)) {
+            refuse(
+                    table,
+                    chain,
+                    clock.highest.lsn(),
+                    new Gap(wrongSince(chain, mark.micros()), stamped));
+        }
+        if (mark.lsn() > chain.reachedLsn() || !chain.hasSpan()) {
+            return;
+        }
+        if (isBelieved && chain.settledMicros(mark.lsn()) > mark.micros()) {
+            turnBack(table, chain);
+        }
+        if (isBelieved
+                && isBefore
+                && stamped > limitMicros
+                && draft.level() >= FeatureLevel.DATINGS) {
+            table.correct(chain, mark, limitMicros);
+        }
+        if (chain.settledMicros(mark.lsn()) <= mark.micros()) {
+            long whole = Math.max(mark.micros(), clock.highest.micros());
+            clock.endGaps(
+                    new Reading(mark.lsn(), whole), whole + AHEAD_MICROS_MAX + TOLERANCE_MICROS);
+            clock.latestMicros = Math.min(clock.latestMicros, whole);
+            clock.silences.removeIf(silence -> silence.toMicros() > whole + TOLERANCE_MICROS);
+        }
+    }
+
+    /**
+     * Returns whether a time was ahead, and not the clock that lies below it behind. That clock
+     * must go on where the log was before a jump, or agree with this one.
+     */
+    private boolean wasAhead(DraftChain chain, long micros, long clockMicros) {
+        return chain.clock().silenceAt(clockMicros).isPresent()
+                || (isAhead(micros) && (draft.isLast() || isFresh(clockMicros)));
+    }
+
+    private boolean isAhead(long micros) {
+        return micros > draft.nowMicros() + TOLERANCE_MICROS && !draft.mayBeBehind();
+    }
+
+    private boolean isFresh(long micros) {
+        return micros >= draft.nowMicros() - MARK_AGE_MICROS_MAX;
+    }
+
+    /** Returns since when the times of a group may have been ahead, if this clock is right. */
+    private static long wrongSince(DraftChain chain, long clockMicros) {
+        GroupClock clock = chain.clock();
+        long aheadMicros = highestOf(chain) - clockMicros;
+        if (aheadMicros <= CORRECTION_MICROS_MAX && clock.silenceAt(clockMicros).isEmpty()) {
+            return clock.refusesAny(new Gap(clockMicros, clockMicros))
+                    ? clockMicros
+                    : clockMicros - SHORT_JUMP_MICROS;
+        }
+        return clock.silenceAt(clockMicros)
+                .or(() ->
+                        clock.silences.reversed().stream()
+                                .filter(gap ->
+                                        gap.fromMicros() <= clockMicros
+                                                && GroupClock.lengthOf(gap) >= aheadMicros)
+                                .findFirst())
+                .map(Gap::fromMicros)
+                .orElse(0L);
+    }
+
+    private static long highestOf(DraftChain chain) {
+        return Math.max(chain.clock().highest.micros(), chain.settledMicros(Long.MAX_VALUE));
+    }
+
+    /** Takes back a group's marks. The table's other groups that were ahead wait for their own. */
+    private void turnBack(DraftTable table, DraftChain chain) {
+        long micros = chain.clock().mark.micros();
+        for (DraftChain other : table.chains()) {
+            long highest = highestOf(other);
+            if (other != chain
+                    && highest >= micros + AHEAD_MICROS_MAX
+                    && wasAhead(other, highest, micros)) {
+                refuse(
+                        table,
+                        other,
+                        other.reachedLsn(),
+                        new Gap(wrongSince(other, micros), highest + 1));
+            }
+        }
+        table.turnBack(chain, wrongSince(chain, micros), draft.nowMicros());
+    }
+
+    private void refuse(DraftTable table, DraftChain chain, long lsn, Gap gap) {
+        if (GroupClock.lengthOf(gap) <= 0) {
+            return;
+        }
+        if (!chain.clock().refusesAny(gap)
+                && table.chains().stream().noneMatch(other -> other.clock().refusesAny(gap))) {
+            draft.found(
+                    Kind.LATE_WRITE,
+                    chain,
+                    lsn,
+                    "a wall clock was wrong, so the window has a gap from "
+                            + (gap.fromMicros() == 0
+                                    ? "its start"
+                                    : Instant.EPOCH.plus(gap.fromMicros(), ChronoUnit.MICROS)));
+        }
+        table.sparePinsIn(gap);
+        chain.clock().refuse(new Refusal(lsn, gap));
+    }
+}

@@ -1,0 +1,305 @@
+package dev.stator.storage.archive.fold;
+
+import static dev.stator.storage.archive.fold.TestArchive.DAY;
+import static dev.stator.storage.archive.fold.TestArchive.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.stator.core.format.ArchiveRecord;
+import dev.stator.core.format.ArchiveRecord.Entry;
+import dev.stator.core.format.ArchiveRecord.Mark;
+import dev.stator.core.format.Dating;
+import dev.stator.core.format.Dating.Doubt;
+import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus.Finding;
+import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.FeatureLevel;
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.replication.GroupId;
+import dev.stator.storage.archive.manifest.Manifest;
+import dev.stator.storage.archive.manifest.Manifests;
+import dev.stator.storage.archive.objects.BlockSeal;
+import java.io.IOException;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the archive gives and refuses after a clock was wrong. */
+class WrongClocksTest {
+    private static final long HOUR = 3_600 * SECOND;
+    private static final long YEAR = 365 * DAY;
+
+    private final FaultyStore store = new FaultyStore(new Random(1));
+    private final TestArchive archive =
+            new TestArchive(store, BlockSeal.PLAIN, ArchivistOptions.of(1 << 20));
+    private final OneGroup log = new OneGroup(archive, 1);
+
+    private Mark mark(GroupId group, KeyRange range) {
+        return new Mark(
+                group,
+                log.table,
+                log.lsn,
+                range,
+                archive.nowMicros,
+                0,
+                new Dating(archive.nowMicros, Doubt.NONE));
+    }
+
+    private Mark mark() {
+        return mark(log.group, KeyRange.ALL);
+    }
+
+    /** Folds the records and a mark, and returns the mark's moment. */
+    private long fold(ArchiveRecord... records) {
+        archive.upload(
+                0,
+                List.of(List.of(records), List.of(mark())).subList(records.length == 0 ? 1 : 0, 2));
+        archive.drain();
+        return archive.nowMicros;
+    }
+
+    private Entry putOffBy(long micros, long key, String text) {
+        archive.jump(micros);
+        Entry entry = log.put(key, text);
+        archive.jump(-micros);
+        return entry;
+    }
+
+    private Entry doubted(Entry entry, Doubt doubt) {
+        return new Entry(
+                log.group,
+                log.table,
+                entry.lsn(),
+                entry.versions(),
+                new Dating(entry.versions().getFirst().timestampMicros(), doubt));
+    }
+
+    private void assertRefused(long micros) {
+        assertThat(archive.drain().windowOf(log.table).filter(window -> window.contains(micros)))
+                .isEmpty();
+        assertThatThrownBy(() -> log.textsAt(micros))
+                .hasMessageContaining("a wall clock was wrong");
+    }
+
+    private Pin pin(long micros) {
+        archive.pins.add(new Pin(log.table, micros));
+        assertThat(archive.drain().moments().wholePins()).containsAll(archive.pins);
+        return archive.pins.getLast();
+    }
+
+    private void passDays(int days) {
+        for (int day = 0; day < days; day++) {
+            archive.succeed();
+            archive.drain();
+            archive.nowMicros += DAY;
+            fold();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2 * 60 * SECOND, HOUR, YEAR})
+    void writesOfALeaderThatWasAheadCountFromTheNextMark(long aheadMicros) throws IOException {
+        long before = fold(log.put(1, "a"));
+        archive.upload(1, putOffBy(aheadMicros, 1, "ahead"));
+        archive.drain();
+        archive.succeed();
+        long after = fold(log.put(2, "b"));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(before + SECOND);
+        assertThat(log.textsAt(after)).containsExactly("ahead", "b");
+        assertThat(archive.drain().findings())
+                .singleElement()
+                .matches(finding -> !finding.isOpen());
+        assertThat(archive.drain().moments().reachOf(log.table).highestMicros())
+                .isLessThan(after + SECOND);
+
+        pin(after);
+        fold(log.put(1, "later"));
+        passDays(4);
+        assertThat(log.textsAt(after)).containsExactly("ahead", "b");
+    }
+
+    @Test
+    void aShortJumpLeavesAGapUpToItsTimestamps() throws IOException {
+        long before = fold(log.put(1, "a"));
+        Gap gap = new Gap(before + SECOND, before + 6 * SECOND);
+        fold(
+                doubted(
+                        putOffBy(5 * SECOND, 1, "b"),
+                        new Doubt(gap.fromMicros(), gap.toMicros(), false)));
+        assertThat(archive.drain().findings()).singleElement().matches(Finding::isOpen);
+        archive.nowMicros += 30 * SECOND;
+        fold();
+
+        assertThat(log.window().gaps()).containsExactly(gap);
+        assertThat(log.textsAt(gap.toMicros())).containsExactly("b");
+    }
+
+    @Test
+    void aJumpOfAllClocksExpiresNothingAndChangesNoBackup() throws IOException {
+        long first = fold(log.put(1, "a"));
+        OneGroup deleted = new OneGroup(archive, 2);
+        deleted.fill(0, 1, 10);
+        long last = archive.nowMicros;
+        archive.tables.remove(deleted.table);
+        fold(log.put(1, "b"));
+        archive.jump(YEAR);
+        archive.succeed();
+        Pin pin = pin(fold(log.put(2, "backed up")));
+        fold(log.put(2, "ahead"));
+        assertThat(log.window().contains(first)).isTrue();
+        archive.jump(-YEAR);
+        archive.succeed();
+        long after = fold(log.put(3, "c"));
+
+        assertThat(log.window().latestMicros()).isEqualTo(after);
+        assertThat(log.textsAt(first)).containsExactly("a");
+        assertThat(deleted.textsAt(last)).hasSize(1);
+        assertThat(log.textsAt(after)).containsExactly("b", "ahead", "c");
+        fold(log.put(1, "later"));
+        passDays(4);
+        assertThat(log.textsAt(pin.micros())).containsExactly("b", "backed up");
+    }
+
+    @Test
+    void skippedMomentsAreRefusedWhileTheClockIsAheadButNoneThatTheLogHas() throws IOException {
+        long before = fold(log.put(1, "a"));
+        archive.jump(HOUR);
+        long ahead =
+                fold(doubted(log.put(1, "b"), new Doubt(before - YEAR, archive.nowMicros, true)));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(before + 2 * SECOND);
+        assertThat(log.textsAt(ahead)).containsExactly("b");
+    }
+
+    @Test
+    void clocksThatAreFarBehindForAWhileCostNoEarlierMoment() throws IOException {
+        long before = fold(log.put(1, "a"));
+        archive.jump(-YEAR);
+        fold(log.put(1, "behind"));
+        archive.jump(YEAR);
+        long after = fold(log.put(2, "b"));
+
+        assertThat(log.textsAt(before)).containsExactly("a");
+        assertRefused(before + 1);
+        assertThat(log.textsAt(after)).containsExactly("behind", "b");
+    }
+
+    @Test
+    void anArchiveThatBeganAheadFollowsTheClockAfterAWhile() throws IOException {
+        archive.jump(YEAR);
+        long ahead = fold(log.put(1, "a"));
+        archive.jump(-YEAR);
+        fold(log.put(2, "b"));
+        archive.nowMicros += RetentionClock.BEHIND_MICROS_MAX;
+        long after = fold();
+        assertThat(log.window().latestMicros()).isEqualTo(after);
+        assertThat(log.textsAt(after)).containsExactly("a", "b");
+
+        archive.jump(YEAR);
+        fold();
+        assertRefused(ahead);
+    }
+
+    @Test
+    void aBaseWithTimestampsAheadCountsFromTheNextMark() throws IOException {
+        log.lsn = 7;
+        assertThat(log.textsAt(fold(log.base(putOffBy(YEAR, 1, "a"))))).containsExactly("a");
+    }
+
+    @Test
+    void theChildOfASplitCorrectsWhatItHasInherited() throws IOException {
+        fold(log.put(1, "a"));
+        GroupId child = new GroupId(7);
+        KeyRange upper = new KeyRange(OneGroup.key(5), null);
+        archive.upload(
+                0,
+                putOffBy(YEAR, 6, "ahead"),
+                new ArchiveRecord.Split(log.group, log.table, ++log.lsn, child, upper),
+                mark(log.group, new KeyRange(PlacementKey.FIRST, upper.from())),
+                mark(child, upper));
+        archive.drain();
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("a", "ahead");
+    }
+
+    @Test
+    void anEntryThatComesAfterItsMarkIsHeldAgainstIt() throws IOException {
+        long before = fold(log.put(1, "a"));
+        Entry ahead = putOffBy(HOUR, 1, "ahead");
+        long after = fold(log.put(2, "b"));
+        archive.upload(1, ahead);
+        assertRefused(before + SECOND);
+        assertThat(log.textsAt(after)).containsExactly("ahead", "b");
+    }
+
+    @Test
+    void aLostPartTakesTheMomentsAtWhichItsVersionsCountEarly() {
+        fold(log.put(1, "a"));
+        Pin pin = pin(fold(putOffBy(YEAR, 1, "ahead")));
+        store.objects.delete(store.names(archive.epoch().layersPrefix()).getLast());
+        archive.checkDemand = 1;
+        assertThat(archive.drain().moments().lostPins()).containsKey(pin);
+    }
+
+    /** Leaves a manifest of version 1, whose window has gone on over writes that are ahead. */
+    private Pin liftBelowTheLevel() {
+        archive.level = FeatureLevel.ARCHIVE;
+        archive.upload(0, log.put(1, "a"), log.mark());
+        Pin pin = pin(archive.nowMicros);
+        archive.upload(0, putOffBy(YEAR, 1, "ahead"), putOffBy(YEAR, 2, "lifted"), log.mark());
+        archive.drain();
+        return pin;
+    }
+
+    @Test
+    void anUpgradeKeepsTheBackupsAndBeginsTheWindowAnew() throws IOException {
+        Pin pin = liftBelowTheLevel();
+        long lacking = archive.nowMicros;
+        archive.level = FeatureLevel.DATINGS;
+        archive.succeed();
+        assertRefused(lacking);
+        assertThat(log.textsAt(fold(log.put(3, "c")))).containsExactly("ahead", "lifted", "c");
+        assertRefused(lacking);
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+    }
+
+    @Test
+    void theLastMomentOfALostClusterBelowTheLevelHasItsLiftedWrites() throws IOException {
+        Pin pin = liftBelowTheLevel();
+        Manifests manifests = new Manifests(archive.epoch());
+        Manifest published = manifests.latestAbove(0).orElseThrow();
+        Manifest.Head head =
+                new Manifest.Head(
+                        Manifest.VERSION,
+                        published.head().number(),
+                        0,
+                        archive.nowMicros + 2 * YEAR,
+                        0,
+                        0);
+        assertThat(
+                        manifests.publish(
+                                new LastFold(archive.epoch(), published, head, 1 << 20, _ -> true)
+                                        .finish()))
+                .isTrue();
+
+        assertThat(log.textsAt(archive.nowMicros)).containsExactly("ahead", "lifted");
+        assertThatThrownBy(() -> log.textsAt(archive.nowMicros - SECOND))
+                .hasMessageContaining("clock");
+        assertThat(log.textsAt(pin.micros())).containsExactly("a");
+    }
+
+    @Test
+    void retentionCatchesUpWithAClockThatStaysAhead() {
+        RetentionClock clock = new RetentionClock(YEAR);
+        clock.tick(50 * YEAR, 0);
+        clock.tick(50 * YEAR + DAY, DAY);
+        assertThat(clock.micros()).isEqualTo(YEAR + 2 * DAY);
+        clock.tick(50 * YEAR + 36 * DAY, 35 * DAY);
+        assertThat(clock.micros()).isEqualTo(50 * YEAR);
+    }
+}
