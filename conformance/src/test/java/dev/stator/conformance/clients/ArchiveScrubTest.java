@@ -84,8 +84,14 @@ class ArchiveScrubTest extends ScrubbedCluster {
             for (Path object : layerObjects()) {
                 flipBit(object);
             }
-            assertThat(scrubNow(stator, 1)).contains("object altered", " in the archive; ");
-            awaitEqual(stator);
+            assertThat(scrubNow(stator, 1))
+                    .contains("object altered", " in the archive; ", "lost window-");
+            // Moments go on being lost until new bases have come.
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> {
+                        admin(stator, "accept-loss", "--all");
+                        scrubNow(stator, 0);
+                    });
 
             for (Path object : layerObjects()) {
                 Files.deleteIfExists(object);
