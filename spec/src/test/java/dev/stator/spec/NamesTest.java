@@ -43,7 +43,9 @@ class NamesTest {
                     "dev.stator.core.autoadmin.memds.",
                     "dev.stator.core.autoadmin.records.",
                     "dev.stator.core.autoadmin.tables.",
-                    "dev.stator.core.wire.");
+                    "dev.stator.core.wire.",
+                    "dev.stator.storage.archive.fold.",
+                    "dev.stator.storage.archive.manifest.");
     private static final List<String> MODULES =
             List.of(
                     "Replication",
@@ -55,7 +57,8 @@ class NamesTest {
                     "Splitting",
                     "Transactions",
                     "Metadata",
-                    "Parts");
+                    "Parts",
+                    "Archiving");
 
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern MODULE = Pattern.compile("\\| \\*\\*(\\w+)\\*\\* \\|.*");

@@ -49,6 +49,20 @@ class ArchiveTableTest {
     }
 
     @Test
+    void aCopyIsNamedInTheHealthyLineForADay() {
+        String answer =
+                """
+                {"State":"OPEN","Now":"%s","Findings":[
+                 {"Kind":"COPY","Open":false,"Found":"2026-01-01T08:00:00Z","Detail":"a copy writes"}]}
+                """;
+        ArchiveHealth fresh = new ArchiveHealth(answer.replace("%s", "2026-01-02T08:00:00Z"));
+        assertThat(fresh.problems()).isEmpty();
+        assertThat(fresh.summary()).isEqualTo("; a copy writes");
+        assertThat(new ArchiveHealth(answer.replace("%s", "2026-01-03T08:00:00Z")).summary())
+                .isEmpty();
+    }
+
+    @Test
     void aClusterWithoutAnArchiveIsToldTheKey() {
         assertThat(ArchiveTable.of("{\"State\":\"NONE\"}")).contains("lacks the key 'archive'");
     }

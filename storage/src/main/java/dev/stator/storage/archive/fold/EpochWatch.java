@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * the rest.
  */
 final class EpochWatch {
-    private static final long PERIOD_MICROS = TimeUnit.SECONDS.toMicros(20);
+    private static final long PERIOD_MICROS = TimeUnit.SECONDS.toMicros(10);
     private static final long TOLD_AGAIN_MICROS = TimeUnit.DAYS.toMicros(1);
 
     /** What one manifest of another epoch says of this one. */

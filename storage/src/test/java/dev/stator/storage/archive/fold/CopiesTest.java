@@ -17,8 +17,10 @@ import dev.stator.storage.archive.read.NotRestorableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -156,6 +158,46 @@ class CopiesTest {
         assertKept();
         pass(2, DAY);
         assertGone();
+    }
+
+    @Test
+    void aLossThatTheCopyAcceptsEndsWhenTheObjectsAreBack() throws IOException {
+        writeAndCopy(true);
+        Map<String, byte[]> lost = new TreeMap<>();
+        for (String name : store.names(first.epoch().layersPrefix())) {
+            lost.put(name, store.objects.read(name));
+            store.objects.delete(name);
+        }
+        first.checkDemand++;
+        assertThat(first.drain().moments().lostPins()).isNotEmpty();
+        first.pins.clear();
+        first.tables.clear();
+        first.acceptedLosses = List.of(log.table);
+        assertThat(first.drain().findings()).noneMatch(Finding::isOpen);
+        pass(5, DAY);
+        lost.forEach(store::replace);
+        pass(1, DAY);
+        assertKept();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyWhoseClockIsBehindChangesNoMoment(boolean backsUp) throws IOException {
+        writeAndCopy(backsUp);
+        first.pins.clear();
+        first.jump(-60 * MINUTE);
+        pass(1, MINUTE);
+        first.upload(0, log.put(2, "of the copy"), log.mark());
+        pass(5, MINUTE);
+        assertKept();
+
+        // The archivist now believes that clock, and refuses the window's moments.
+        pass(3, 30 * MINUTE);
+        if (backsUp) {
+            assertKept();
+        } else {
+            assertGone();
+        }
     }
 
     @Test
