@@ -68,6 +68,10 @@ final class ArchivedHistory {
     private final boolean mayLoseEntries;
 
     private final Set<Long> epochs = new TreeSet<>();
+
+    /** Whether the feature level that copes with wrong clocks was in force before any was wrong. */
+    private boolean copesWithClocks;
+
     private boolean isOver;
     private int rebuilt;
 
@@ -94,7 +98,7 @@ final class ArchivedHistory {
         checkers.restores().turnOn();
         checker = new ArchiveChecker(cluster, archive, checkers.violations());
         faults = new ObjectStoreFaults(cluster, archive, random.nextInt(4) == 0);
-        client = new RestoreClient(workload, this::mayHaveGaps);
+        client = new RestoreClient(workload, this::mayHaveGaps, faults::hasDamaged);
     }
 
     static boolean isArchived(long seed) {
@@ -114,7 +118,19 @@ final class ArchivedHistory {
     }
 
     private boolean mayHaveGaps() {
-        return mayLoseEntries || faults.hasDamaged() || wasAClockWrong();
+        return mayLoseEntries || faults.hasDamaged() || hasAClockJumped();
+    }
+
+    private boolean isSkewed() {
+        return archive.settleLagMillis() == SKEWED_SETTLE_LAG_MILLIS;
+    }
+
+    private boolean hasAClockJumped() {
+        return isSkewed() || wasAClockWrong();
+    }
+
+    private boolean areMomentsPromised() {
+        return copesWithClocks || !wasAClockWrong();
     }
 
     /** Timestamps say nothing about the time once a wall clock was off by hours. */
@@ -125,6 +141,8 @@ final class ArchivedHistory {
 
     private void watch() {
         if (!isOver) {
+            copesWithClocks |=
+                    !wasAClockWrong() && cluster.versions().isInForce(FeatureLevel.DATINGS);
             checker.status().ifPresent(this::watch);
             simulation.after(random.nextLong(2 * READ_EVERY_NANOS), this::watch);
         }
@@ -148,8 +166,8 @@ final class ArchivedHistory {
 
     private boolean hasCause(ArchiveStatus.Finding finding) {
         return switch (finding.kind()) {
-            case HOLE -> mayHaveGaps();
-            case LATE_WRITE -> wasAClockWrong();
+            case HOLE -> mayLoseEntries || faults.hasDamaged() || wasAClockWrong();
+            case LATE_WRITE -> hasAClockJumped();
             case OBJECT_MISSING, OBJECT_ALTERED -> faults.hasDamaged();
             case COPIES_DIFFER, CONTRADICTED, TOO_LARGE, COPY, STORE_UNFIT -> false;
         };
@@ -168,7 +186,7 @@ final class ArchivedHistory {
                 checker.read(status, window.table(), micros, checkers.restores());
             }
         } catch (IOException e) {
-            if (!mayHaveGaps()) {
+            if (!faults.hasDamaged() && (checker.isLatest(status) || !mayHaveGaps())) {
                 violation("%s cannot be read at %d: %s".formatted(window, micros, e));
             }
         }
@@ -176,7 +194,7 @@ final class ArchivedHistory {
 
     /** Restores the tables as the clients have left them, and lets the client rest. */
     void restoreLast() {
-        client.finish(!wasAClockWrong());
+        client.finish(areMomentsPromised());
         if (!hasArchive()) {
             return;
         }
@@ -217,9 +235,12 @@ final class ArchivedHistory {
         obstacle.ifPresent(what -> violation("the archive does not catch up: " + what));
         rebuilt = groups.size();
         checkers.restores().checkBackups();
+        long skewNanos = isSkewed() ? SKEW_NANOS : NO_SKEW_NANOS;
+        if (areMomentsPromised()) {
+            checkers.restores().checkByTrueTime(skewNanos);
+        }
         if (!wasAClockWrong()) {
-            boolean isSkewed = archive.settleLagMillis() == SKEWED_SETTLE_LAG_MILLIS;
-            checkers.restores().check(isSkewed ? SKEW_NANOS : NO_SKEW_NANOS);
+            checkers.restores().checkByTimestamps(skewNanos);
         }
     }
 

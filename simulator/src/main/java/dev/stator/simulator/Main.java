@@ -131,7 +131,8 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--upgrade-from",
             paramLabel = "LEVEL",
-            description = "Every history is an upgrade from this released feature level, 1 or 8.")
+            description =
+                    "Every history is an upgrade from this released feature level, 1, 8 or 9.")
     private @Nullable Integer upgradeFrom;
 
     @Option(

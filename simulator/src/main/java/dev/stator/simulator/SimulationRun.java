@@ -201,7 +201,9 @@ public final class SimulationRun {
         if (!isUpgrade && options.upgradeFrom().isEmpty()) {
             return FeatureLevel.HIGHEST;
         }
-        int drawn = Versions.RELEASED.get(simulation.split().nextInt(Versions.RELEASED.size()));
+        // The planted mistakes concern what the first two releases lack.
+        int releases = options.bug() == PlantedBug.NONE ? Versions.RELEASED.size() : 2;
+        int drawn = Versions.RELEASED.get(simulation.split().nextInt(releases));
         return options.upgradeFrom().orElse(drawn);
     }
 

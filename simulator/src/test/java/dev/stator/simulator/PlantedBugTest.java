@@ -94,7 +94,8 @@ class PlantedBugTest {
      * Bugs are looked for side by side, so that no search begins a history beyond the last. Those
      * of snapshots are found by {@code SnapshotCopyTest}, that of backlogs by {@code
      * BacklogCatchUpTest}, those of time to live by {@link ExpiringItemsTest}, that of indexes by
-     * {@code LaggingIndexTest}, those of the archive by {@link ArchivedHistoryTest}.
+     * {@code LaggingIndexTest}, those of the archive by {@link ArchivedHistoryTest} and {@link
+     * RecoveryHistoryTest}.
      */
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
@@ -112,6 +113,10 @@ class PlantedBugTest {
                 "SETTLE_ABOVE_PREPARED",
                 "BASE_SKIPS_ITEM",
                 "LOAD_SKIPS_ITEM",
+                "DELETE_DOUBTED_OBJECT",
+                "HIDE_LOST_BACKUPS",
+                "HIDE_LOST_WINDOWS",
+                "TRUST_WALL_CLOCK",
                 "SKIP_SWEEP"
             })
     void aPlantedBugIsCaught(PlantedBug bug) {

@@ -10,11 +10,14 @@ import dev.stator.simulator.fault.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -24,7 +27,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
-    private static final int SEEDS = 5;
+    private static final int SEEDS = 15;
+    private static final int ARCHIVED_SEEDS = 5;
+
+    /** The digests of the default seeds that have run. */
+    private static final Set<String> DIGESTS = ConcurrentHashMap.newKeySet();
+
     private static final RunOptions SHORT = RunOptions.DEFAULT.withFaultSeconds(8);
 
     private static Verdict run(long seed, RunOptions options) {
@@ -37,15 +45,20 @@ class SimulationTest {
                 .isEmpty();
     }
 
-    @Test
-    void nothingIsViolatedWhateverGoesWrong() {
-        List<String> digests = new ArrayList<>();
-        SeedSweep sweep =
-                new SeedSweep(RunOptions.DEFAULT, 1, true, each -> digests.add(each.digest()));
-        Optional<Verdict> failed = sweep.run(1, SEEDS, () -> true);
-        failed.ifPresent(SimulationTest::passes);
-        assertThat(failed).isEmpty();
-        assertThat(digests).as("each seed has a history of its own").doesNotHaveDuplicates();
+    static LongStream defaultSeeds() {
+        return LongStream.concat(
+                LongStream.rangeClosed(1, SEEDS),
+                LongStream.rangeClosed(1, ARCHIVED_SEEDS)
+                        .map(seed -> ArchivedHistory.FIRST_SEED + seed));
+    }
+
+    @ParameterizedTest
+    @MethodSource("defaultSeeds")
+    void nothingIsViolatedWhateverGoesWrong(long seed) {
+        Verdict verdict = run(seed, RunOptions.DEFAULT);
+
+        passes(verdict);
+        assertThat(DIGESTS.add(verdict.digest())).as("each seed has a history of its own").isTrue();
     }
 
     /**
@@ -101,7 +114,7 @@ class SimulationTest {
     @Test
     void theSeedsOfTheBuildUpgradeFromEveryRelease() {
         assertThat(
-                        LongStream.rangeClosed(1, SEEDS)
+                        defaultSeeds()
                                 .mapToObj(seed ->
                                         new SimulationRun(
                                                         seed,

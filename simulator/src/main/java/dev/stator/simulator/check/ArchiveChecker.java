@@ -16,10 +16,12 @@ import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.storage.archive.layer.Epoch;
+import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.read.ArchiveReader;
 import dev.stator.storage.archive.read.ArchivedItem;
 import dev.stator.storage.archive.read.ArchivedItems;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -54,14 +56,27 @@ public final class ArchiveChecker {
                 .max(Comparator.comparingLong(status -> status.manifest().publishedMillis()));
     }
 
+    /** Returns whether no later manifest has replaced the one that a status tells of. */
+    public boolean isLatest(ArchiveStatus status) {
+        try {
+            return new Manifests(epochOf(status))
+                    .numbersAbove(status.manifest().number())
+                    .isEmpty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Epoch epochOf(ArchiveStatus status) {
+        return new Epoch(
+                archive.place().contents(),
+                archive.seal(),
+                archive.cluster().toString(),
+                status.epoch());
+    }
+
     private ArchiveReader reader(ArchiveStatus status) throws IOException {
-        Epoch epoch =
-                new Epoch(
-                        archive.place().contents(),
-                        archive.seal(),
-                        archive.cluster().toString(),
-                        status.epoch());
-        ArchiveReader reader = new ArchiveReader(epoch, READER_BYTES);
+        ArchiveReader reader = new ArchiveReader(epochOf(status), READER_BYTES);
         reader.refresh();
         return reader;
     }

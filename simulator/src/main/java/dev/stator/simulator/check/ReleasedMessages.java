@@ -4,6 +4,7 @@ import dev.stator.core.wire.AdminMessage;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.AdminMessage.TableChange;
+import dev.stator.core.wire.CanaryMessage;
 import dev.stator.core.wire.IndexMessage;
 import dev.stator.core.wire.MembershipMessage;
 import dev.stator.core.wire.Message;
@@ -12,6 +13,8 @@ import dev.stator.core.wire.PartitionRequest;
 import dev.stator.core.wire.PartitionResponse;
 import dev.stator.core.wire.SnapshotMessage;
 import dev.stator.core.wire.SplitMessage;
+import dev.stator.core.wire.ThrottlingMessage;
+import dev.stator.core.wire.TokenMessage;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.NodeMessage;
 
@@ -22,7 +25,7 @@ import dev.stator.replication.NodeMessage;
  */
 final class ReleasedMessages {
     /** Stands for every message that no release before the newest version reads. */
-    static final int UNRELEASED = 9;
+    static final int UNRELEASED = 10;
 
     private ReleasedMessages() {}
 
@@ -31,7 +34,7 @@ final class ReleasedMessages {
         return switch (message) {
             case Message.Replication replication -> ofGroup(replication.message());
             case Message.PartitionCall call ->
-                    call.hasDeadline() ? UNRELEASED : ofRequest(call.request());
+                    Math.max(call.hasDeadline() ? 9 : 1, ofRequest(call.request()));
             case Message.PartitionAnswer answer -> ofResponse(answer.response());
             case Message.BetweenNodes(NodeMessage.Heartbeat _),
                     Message.BetweenNodes(NodeMessage.HeartbeatAnswer _) ->
@@ -69,6 +72,20 @@ final class ReleasedMessages {
                     SplitMessage.SplitDecided _,
                     SplitMessage.HostChild _ ->
                     8;
+            case Message.Scrub _,
+                    Message.OrderSpool _,
+                    Message.SpoolReported _,
+                    Message.DiskFull _,
+                    ThrottlingMessage.PushThrottling _,
+                    ThrottlingMessage.PeaksSeen _,
+                    TokenMessage.AskTokens _,
+                    TokenMessage.GrantTokens _,
+                    CanaryMessage.Presence _,
+                    CanaryMessage.Objection _,
+                    IndexMessage.FindEntries _,
+                    SnapshotMessage.RowsWanted _,
+                    SnapshotMessage.RowsFound _ ->
+                    9;
             default -> UNRELEASED;
         };
     }
@@ -167,6 +184,37 @@ final class ReleasedMessages {
                     AdminRequest.ListEvents _,
                     AdminRequest.ListPartitions _ ->
                     8;
+            case AdminRequest.DescribeRecovery _,
+                    AdminRequest.ChangeRecovery _,
+                    AdminRequest.RestoreTable _,
+                    AdminRequest.RestoreArchivedTable _,
+                    AdminRequest.RestoreCluster _,
+                    AdminRequest.ListJobs _,
+                    AdminRequest.StartTransfer _,
+                    AdminRequest.ListTransfers _,
+                    AdminRequest.CreateBackup _,
+                    AdminRequest.DescribeBackup _,
+                    AdminRequest.ListBackups _,
+                    AdminRequest.DeleteBackup _,
+                    AdminRequest.RestoreBackup _,
+                    AdminRequest.CancelJob _,
+                    AdminRequest.DescribeThrottling _,
+                    AdminRequest.ChangeThrottling _,
+                    AdminRequest.DescribeConsumption _,
+                    AdminRequest.ListInsights _,
+                    AdminRequest.DescribeHeat _,
+                    AdminRequest.ListStreamTags _,
+                    AdminRequest.ChangeStreamTags _,
+                    AdminRequest.DescribeStreamPolicy _,
+                    AdminRequest.ChangeStreamPolicy _,
+                    AdminRequest.CountReplicas _,
+                    AdminRequest.DescribeReplicas _,
+                    AdminRequest.NoteEvent _,
+                    AdminRequest.DescribeArchive _,
+                    AdminRequest.DescribeHistory _,
+                    AdminRequest.ListAlarms _,
+                    AdminRequest.DescribeScrubs _ ->
+                    9;
             default -> UNRELEASED;
         };
     }
@@ -185,14 +233,14 @@ final class ReleasedMessages {
                     TableChange.Tags _ ->
                     1;
             case TableChange.StreamSetting _, TableChange.ExpirySetting _ -> 8;
+            case TableChange.InsightsSetting _ -> 9;
             default -> UNRELEASED;
         };
     }
 
     private static int ofResponse(PartitionResponse response) {
         return switch (response) {
-            case PartitionResponse.Written written ->
-                    written.indexUnits().isEmpty() ? 1 : UNRELEASED;
+            case PartitionResponse.Written written -> written.indexUnits().isEmpty() ? 1 : 9;
             case PartitionResponse.Got _,
                     PartitionResponse.ConditionFailed _,
                     PartitionResponse.Page _,
@@ -211,6 +259,7 @@ final class ReleasedMessages {
                     PartitionResponse.KeptChanges _,
                     PartitionResponse.Moved _ ->
                     8;
+            case PartitionResponse.Overloaded _, PartitionResponse.OverCap _ -> 9;
             default -> UNRELEASED;
         };
     }
@@ -231,6 +280,24 @@ final class ReleasedMessages {
                     AdminResponse.Events _,
                     AdminResponse.Partitions _ ->
                     8;
+            case AdminResponse.Consumed _,
+                    AdminResponse.InsightsList _,
+                    AdminResponse.Heat _,
+                    AdminResponse.Recovery _,
+                    AdminResponse.ClusterPlan _,
+                    AdminResponse.Jobs _,
+                    AdminResponse.ThrottlingInForce _,
+                    AdminResponse.Transfers _,
+                    AdminResponse.Backups _,
+                    AdminResponse.NamedStream _,
+                    AdminResponse.Tags _,
+                    AdminResponse.ReplicaCounts _,
+                    AdminResponse.Replicas _,
+                    AdminResponse.Archive _,
+                    AdminResponse.History _,
+                    AdminResponse.Alarms _,
+                    AdminResponse.Scrubs _ ->
+                    9;
             default -> UNRELEASED;
         };
     }

@@ -49,12 +49,22 @@ public final class RestoreChecker {
     /** A restored table, and the true time that it stands for. */
     private record Dated(Restored table, long nanos) {}
 
+    /**
+     * The moment of a restore.
+     *
+     * @param calledNanos when the restore was called. A clock that is ahead offers later moments
+     * @param isOfBackup whether the cluster has chosen the moment, by its timestamps
+     */
+    public record Moment(long millis, long calledNanos, boolean isOfBackup) {}
+
+    private record OfMoment(Restored table, long nanos, Moment moment) {}
+
     private final Simulation simulation;
     private final Violations violations;
     private final History history;
     private final ItemVersions versions = new ItemVersions();
     private final List<Copy> copies = new ArrayList<>();
-    private final List<Dated> restored = new ArrayList<>();
+    private final List<OfMoment> restored = new ArrayList<>();
     private final List<Dated> backups = new ArrayList<>();
     private final List<String> torn = new ArrayList<>();
     private boolean isOn;
@@ -93,7 +103,8 @@ public final class RestoreChecker {
      * @param accounts sets of items whose counts always add up to nothing
      */
     public void restored(
-            TableDescriptor source, long atMillis, List<Item> items, List<List<ItemKey>> accounts) {
+            TableDescriptor source, Moment moment, List<Item> items, List<List<ItemKey>> accounts) {
+        long atMillis = moment.millis();
         String what = "the restore of %s to %d".formatted(source.name(), atMillis);
         Map<PlacementKey, Integer> hashes = new HashMap<>();
         Map<ItemKey, Long> counts = new HashMap<>();
@@ -110,7 +121,7 @@ public final class RestoreChecker {
         }
         long agoMillis = WallClock.trueMillis(simulation) - atMillis;
         long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
-        restored.add(new Dated(restoredOf(what, source, items), atNanos));
+        restored.add(new OfMoment(restoredOf(what, source, items), atNanos, moment));
         copies.add(
                 new Copy(
                         what,
@@ -143,12 +154,24 @@ public final class RestoreChecker {
     }
 
     /**
-     * Judges all copies, once all calls have ended.
+     * Judges the restored tables, once all calls have ended. No wrong clock excuses them.
      *
-     * @param skewNanos by how much any wall clock has been off
+     * @param skewNanos by how much any wall clock has been skewed
      */
-    public void check(long skewNanos) {
+    public void checkByTrueTime(long skewNanos) {
         torn.forEach(what -> violations.add(NAME, what));
+        for (OfMoment each : restored) {
+            if (!each.moment().isOfBackup()) {
+                check(
+                        each.table(),
+                        Math.min(each.nanos(), each.moment().calledNanos()) - skewNanos,
+                        each.nanos() + skewNanos);
+            }
+        }
+    }
+
+    /** Judges all copies, in a history whose timestamps tell the time within this skew. */
+    public void checkByTimestamps(long skewNanos) {
         restored.forEach(
                 each -> check(each.table(), each.nanos() - skewNanos, each.nanos() + skewNanos));
         for (Copy copy : copies) {

@@ -1,10 +1,12 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.autoadmin.records.BackupRecords;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.CommandCodec;
 import dev.stator.core.format.PartitionState;
 import dev.stator.core.format.ReplicaRecord;
 import dev.stator.core.format.SplitHistory;
+import dev.stator.core.wire.Backup;
 import dev.stator.core.wire.ScrubState;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
@@ -112,10 +114,19 @@ final class StoredLevels {
             case "dropped" -> OptionalInt.of(Math.max(2, ofTable(item)));
             case "nodes" -> OptionalInt.of(3);
             case "events" -> OptionalInt.of(4);
-            case "archive" -> OptionalInt.of(9);
+            case "archive" -> OptionalInt.of(item.get("History") == null ? 9 : 10);
+            case "backup" -> OptionalInt.of(ofBackup(BackupRecords.decode(item)));
             case "part" -> OptionalInt.of(6);
-            case "jobs" -> OptionalInt.of(9);
+            case "jobs" -> OptionalInt.of(item.get("Attempts") == null ? 9 : 10);
+            case "throttling", "transfer" -> OptionalInt.of(9);
             default -> OptionalInt.empty();
+        };
+    }
+
+    private static int ofBackup(Backup backup) {
+        return switch (backup.state()) {
+            case Backup.Creating _, Backup.Available _, Backup.Failed _ -> 9;
+            case Backup.Lost _, Backup.GivenUp _ -> 10;
         };
     }
 

@@ -2,6 +2,7 @@ package dev.stator.simulator.cluster;
 
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.simulator.plant.WrongArchives;
 import dev.stator.storage.archive.fold.Archivist;
 import dev.stator.storage.archive.fold.ArchivistOptions;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class ArchivistProcess {
         this.thread = new StepProcess(process, archive);
         this.archivist =
                 new Archivist(
-                        thread.store(),
+                        WrongArchives.plant(process.bug(), thread.store()),
                         archive.seal(),
                         archive.cluster().toString(),
                         options(archive.keeping()));
@@ -71,8 +72,8 @@ final class ArchivistProcess {
             return IDLE_NANOS;
         }
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(process.wallClockMillis());
-        boolean hasMore = archivist.step(assignment, nowMicros, process.clockNanos());
-        status = Optional.of(archivist.status());
+        boolean hasMore = archivist.step(assignment, nowMicros, process.elapsedNanos());
+        status = Optional.of(WrongArchives.plant(process.bug(), archivist.status()));
         return hasMore ? 0 : IDLE_NANOS;
     }
 }

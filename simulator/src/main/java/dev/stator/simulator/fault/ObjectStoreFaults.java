@@ -46,6 +46,10 @@ public final class ObjectStoreFaults {
 
     public void stop() {
         isActive = false;
+        place.answerWronglyOnce(0);
+        if (random.nextBoolean()) {
+            place.repair();
+        }
         store.setConditions(Conditions.CALM);
     }
 
@@ -67,7 +71,7 @@ public final class ObjectStoreFaults {
     private void strike() {
         long usualNanos = Conditions.CALM.callNanosMax();
         List<NodeId> nodes = cluster.nodeIds();
-        switch (random.nextInt(damages ? 10 : 7)) {
+        switch (random.nextInt(damages ? 13 : 9)) {
             case 0 -> become("is away", new Conditions(usualNanos, 0, Set.copyOf(nodes)));
             case 1 -> {
                 NodeId node = nodes.get(random.nextInt(nodes.size()));
@@ -82,6 +86,8 @@ public final class ObjectStoreFaults {
                             new Conditions(
                                     usualNanos, random.nextDouble(UNANSWERED_RATE_MAX), Set.of()));
             case 5, 6 -> become("is calm", Conditions.CALM);
+            case 7, 8 -> place.answerWronglyOnce(random.nextDouble());
+            case 9 -> place.repair();
             default -> damage();
         }
     }

@@ -61,6 +61,12 @@ public enum PlantedBug {
     SETTLE_ABOVE_PREPARED("a mark settles the timestamps of writes and transactions under way"),
     BASE_SKIPS_ITEM("each page of a base lacks its last item"),
     LOAD_SKIPS_ITEM("each batch of a restore lacks its last item"),
+    DELETE_DOUBTED_OBJECT(
+            "the archivist deletes an object that has once been answered with NoSuchKey"),
+    HIDE_LOST_BACKUPS(
+            "the archivist calls the moment of a backup whole, whatever its check has found"),
+    HIDE_LOST_WINDOWS("the archivist does not tell of the moments that damage takes from a window"),
+    TRUST_WALL_CLOCK("leaders and the archivist measure elapsed time by the wall clock"),
     KEEP_OLD_EXPIRIES(
             "a write that moves an item's time leaves the old one in the order of expiry");
 

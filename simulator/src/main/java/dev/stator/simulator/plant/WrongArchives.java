@@ -3,13 +3,22 @@ package dev.stator.simulator.plant;
 import dev.stator.core.format.ArchiveRecord;
 import dev.stator.core.jobs.LoadPort;
 import dev.stator.core.node.port.SpoolIntake;
+import dev.stator.core.wire.ArchiveAssignment;
+import dev.stator.core.wire.ArchiveStatus;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.model.table.TableId;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.storage.archive.objects.MissingObjectException;
+import dev.stator.storage.archive.objects.ObjectStore;
+import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** The mistakes that are planted at the ports of the spool and of the loader. */
+/** The mistakes that are planted at the ports of the spool, the archivist and the loader. */
 public final class WrongArchives {
     private WrongArchives() {}
 
@@ -25,6 +34,80 @@ public final class WrongArchives {
     /** Returns the rows that a loader with this bug sends of a batch. */
     public static List<LoadPort.Row> plant(PlantedBug bug, List<LoadPort.Row> rows) {
         return bug == PlantedBug.LOAD_SKIPS_ITEM && rows.size() > 1 ? butLast(rows) : rows;
+    }
+
+    /** Returns the store as an archivist with this bug uses it. */
+    public static ObjectStore plant(PlantedBug bug, ObjectStore store) {
+        return bug == PlantedBug.DELETE_DOUBTED_OBJECT ? new DeletesDoubted(store) : store;
+    }
+
+    /** Returns what an archivist with this bug tells. */
+    public static ArchiveStatus plant(PlantedBug bug, ArchiveStatus status) {
+        boolean hidesBackups = bug == PlantedBug.HIDE_LOST_BACKUPS;
+        if (!hidesBackups && bug != PlantedBug.HIDE_LOST_WINDOWS) {
+            return status;
+        }
+        ArchivedMoments right = status.moments();
+        Set<ArchiveAssignment.Pin> all = new HashSet<>(right.wholePins());
+        all.addAll(right.lostPins().keySet());
+        ArchivedMoments wrong =
+                new ArchivedMoments(
+                        hidesBackups ? all : right.wholePins(),
+                        right.reaches(),
+                        right.givenUp(),
+                        right.isFull(),
+                        hidesBackups ? right.losses() : List.of(),
+                        hidesBackups ? Map.of() : right.lostPins(),
+                        right.retentionMicros(),
+                        right.clockGaps());
+        return new ArchiveStatus(
+                status.epoch(),
+                status.token(),
+                status.state(),
+                status.lastError(),
+                status.manifest(),
+                status.windows(),
+                status.findings(),
+                status.wantedBases(),
+                status.check(),
+                wrong);
+    }
+
+    private record DeletesDoubted(ObjectStore store) implements ObjectStore {
+        @Override
+        public byte[] read(String name) throws IOException {
+            try {
+                return store.read(name);
+            } catch (MissingObjectException e) {
+                store.delete(name);
+                throw e;
+            }
+        }
+
+        @Override
+        public byte[] read(String name, long offset, int length) throws IOException {
+            try {
+                return store.read(name, offset, length);
+            } catch (MissingObjectException e) {
+                store.delete(name);
+                throw e;
+            }
+        }
+
+        @Override
+        public boolean create(String name, byte[] bytes) throws IOException {
+            return store.create(name, bytes);
+        }
+
+        @Override
+        public List<Listed> list(String prefix, String after, int limit) throws IOException {
+            return store.list(prefix, after, limit);
+        }
+
+        @Override
+        public void delete(String name) throws IOException {
+            store.delete(name);
+        }
     }
 
     private static <T> List<T> butLast(List<T> all) {
@@ -59,7 +142,8 @@ public final class WrongArchives {
                                         mark.lsn(),
                                         mark.range(),
                                         Math.max(mark.settledMicros(), laggedMicros.getAsLong()),
-                                        mark.demand());
+                                        mark.demand(),
+                                        mark.dating());
                         case ArchiveRecord.BasePage page when bug == PlantedBug.BASE_SKIPS_ITEM ->
                                 new ArchiveRecord.BasePage(
                                         page.group(),

@@ -92,6 +92,7 @@ final class ClaimChecker {
         Map<String, Status> statuses = statuses();
         ArchiveListing listing = api.archive();
         List<LossListing.Loss> losses = api.losses();
+        losses.forEach(loss -> site.note("reports " + loss.detail()));
         List<String> lost = new ArrayList<>();
         for (Saved backup : promises.backups) {
             Status status = statuses.getOrDefault(backup.arn(), Status.DELETED);
@@ -190,10 +191,23 @@ final class ClaimChecker {
 
     /** Demands a new moment and a new backup, which the cluster owes from now on. */
     void renew() {
+        if (site.random.nextBoolean()) {
+            addMoment();
+            addBackup();
+        } else {
+            addBackup();
+            addMoment();
+        }
+    }
+
+    private void addMoment() {
         promises.moments.add(new Moment(site.any(promises.tables), site.awaitWindows()));
         if (promises.moments.size() > MOMENTS_MAX) {
             promises.moments.remove(site.any(promises.moments));
         }
+    }
+
+    private void addBackup() {
         Table table = site.any(promises.tables);
         api.until("a new backup of " + table.name(), () -> site.backUp(table));
     }

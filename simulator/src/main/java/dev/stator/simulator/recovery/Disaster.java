@@ -36,6 +36,9 @@ final class Disaster {
         this.wasCopied = wasCopied;
         promisedMillis = lost.awaitWindows();
         epoch = lost.api.archive().epoch().orElseThrow().id();
+        if (lost.random.nextBoolean()) {
+            lost.backUp(lost.any(lost.promises.tables));
+        }
         lost.writer.burst(lost.random.nextInt(30));
         lost.stop();
     }

@@ -4,6 +4,7 @@ import dev.stator.core.operations.api.AcceptLossRequest;
 import dev.stator.core.operations.api.BackupResponse.Status;
 import dev.stator.core.operations.api.DescribeArchiveRequest;
 import dev.stator.core.wire.ArchiveListing;
+import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.LossListing;
 import dev.stator.model.error.ApiError;
 import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
@@ -40,6 +41,9 @@ final class Incidents {
 
     /** So many of the longest sleeps outlast every window and every system backup. */
     private static final int SLEEPS_MAX = 8;
+
+    /** The archivist takes an object for damaged after five minutes. */
+    private static final Duration FAILING = Duration.ofMinutes(6);
 
     private static final List<Duration> CLOCK_ERRORS =
             List.of(
@@ -195,6 +199,9 @@ final class Incidents {
         }
         claims.check();
         if (random.nextBoolean()) {
+            claims.renew();
+        }
+        if (random.nextBoolean()) {
             keepStatuses("a restart", site::restart);
             mayPassDays(List.of(site));
             claims.check();
@@ -206,9 +213,8 @@ final class Incidents {
         SimulatedPlace place = site.archive().place();
         place.answerWrongly(anyObject(place), WrongAnswer.SERVER_ERROR);
         api.ask(new DescribeArchiveRequest(true));
-        for (int i = 0; i < 14; i++) {
-            Site.sleep(Duration.ofSeconds(25), List.of(site));
-        }
+        api.pass(FAILING);
+        claims.check();
         if (random.nextBoolean()) {
             site.restart();
             api.pass(Duration.ofSeconds(5));
@@ -299,9 +305,20 @@ final class Incidents {
         }
         site.writer.burst(BURST);
         List<Long> times = new ArrayList<>(List.of(api.nowMillis()));
-        api.pass(Duration.ofSeconds(20).dividedBy(1L << random.nextInt(6)));
-        nodes.forEach(node -> node.wallClock().setErrorMillis(0));
-        site.note("the clocks are right");
+        Duration wrongFor = Duration.ofSeconds(20).dividedBy(1L << random.nextInt(6));
+        long rightMillis = api.nowMillis() + wrongFor.toMillis();
+        site.simulation.after(
+                wrongFor.toNanos(),
+                () -> {
+                    nodes.forEach(node -> node.wallClock().setErrorMillis(0));
+                    site.note("the clocks are right");
+                });
+        switch (random.nextInt(4)) {
+            case 0 -> site.backUp(site.any(site.promises.tables));
+            case 1 -> replaceTable(() -> api.pass(wrongFor));
+            default -> {}
+        }
+        api.until("right clocks", () -> api.nowMillis() > rightMillis);
         site.writer.burst(BURST);
         times.add(api.nowMillis());
         api.pass(Duration.ofSeconds(random.nextInt(5)));
@@ -376,7 +393,13 @@ final class Incidents {
         ClaimChecker ofCopy = new ClaimChecker(copy);
         ofCopy.renew();
         ofCopy.check();
-        // TELLS
+        api.until(
+                "the original to tell of its copy",
+                () ->
+                        api.archive().status().stream()
+                                .flatMap(status -> status.findings().stream())
+                                .anyMatch(finding ->
+                                        finding.kind() == ArchiveStatus.Finding.Kind.COPY));
         return copy;
     }
 
@@ -403,6 +426,7 @@ final class Incidents {
         } else if (isUnmounted) {
             claims.check();
         } else {
+            claims.renew();
             claims.checkWhole();
         }
         site.stop();
@@ -420,8 +444,15 @@ final class Incidents {
     }
 
     private Incidents disaster() {
+        boolean isNoticed = random.nextInt(3) == 0;
+        if (isNoticed) {
+            damageOne(site.archive().place());
+            claims.checkObjects();
+        }
         Disaster disaster = new Disaster(site, wasCopied);
-        damageOne(site.archive().place());
+        if (!isNoticed) {
+            damageOne(site.archive().place());
+        }
         disaster.restore(true).stop();
         site.archive().place().repair();
         site.archive().place().answerWronglyOnce(random.nextInt(2) * 0.3);

@@ -31,6 +31,11 @@ public final class RecoveryHistory {
     public static final long FIRST_SEED = 3_000_000;
 
     private static final long SEEDS = 1_000_000;
+
+    /** A long run begins at a far higher seed, and is to have these histories too. */
+    private static final int LATER_ONE_IN = 7;
+
+    private static final List<Incident> KINDS = List.of(Incident.values());
     private static final int INCIDENTS = 3;
     private static final int NODES = 3;
     private static final int TABLES = 2;
@@ -52,7 +57,12 @@ public final class RecoveryHistory {
     }
 
     public static boolean has(long seed) {
-        return FIRST_SEED <= seed && seed < FIRST_SEED + SEEDS;
+        return FIRST_SEED <= seed && (seed < FIRST_SEED + SEEDS || seed % LATER_ONE_IN == 0);
+    }
+
+    /** Returns one of the seeds that begin with an incident; rounds count from zero. */
+    public static long seedOf(Incident first, long round) {
+        return FIRST_SEED + round * KINDS.size() + KINDS.indexOf(first);
     }
 
     /** Returns the incidents that have begun. */
@@ -72,7 +82,7 @@ public final class RecoveryHistory {
                         "first",
                         new SimulatedCluster(simulation, setup, new Observer()),
                         drawArchive());
-        List<Incident> kinds = List.of(Incident.values());
+
         try {
             site.start();
             for (int i = 0; i < TABLES; i++) {
@@ -81,10 +91,10 @@ public final class RecoveryHistory {
             Incidents incidents = new Incidents(site);
             while (begun.size() < Math.min(INCIDENTS, incidentsMax)) {
                 begun.add(
-                        kinds.get(
+                        KINDS.get(
                                 begun.isEmpty()
-                                        ? Math.floorMod(seed - FIRST_SEED, kinds.size())
-                                        : random.nextInt(kinds.size())));
+                                        ? Math.floorMod(seed - FIRST_SEED, KINDS.size())
+                                        : random.nextInt(KINDS.size())));
                 incidents = incidents.run(begun.getLast());
             }
         } catch (BrokenPromise e) {

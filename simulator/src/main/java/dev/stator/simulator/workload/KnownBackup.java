@@ -16,6 +16,9 @@ final class KnownBackup {
     /** What each restore must give: the items of the first one, or of the deleted table. */
     Optional<Set<Item>> items = Optional.empty();
 
+    /** Whether a restore of it has been accepted. */
+    boolean wasAvailable;
+
     KnownBackup(SimulatedTable source, String arn, OptionalLong calledNanos) {
         this.source = source;
         this.arn = arn;

@@ -25,6 +25,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.history.ItemForm;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.TableStatus;
+import dev.stator.simulator.check.RestoreChecker;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -65,6 +66,7 @@ public final class RestoreClient {
     private final SplittableRandom random;
     private final Connection connection;
     private final BooleanSupplier mayFail;
+    private final BooleanSupplier hasDamage;
     private final Set<Long> enabled = new TreeSet<>();
 
     /** The tables that must still be restored once the other clients have stopped. */
@@ -82,14 +84,16 @@ public final class RestoreClient {
     private int targets;
 
     /**
-     * @param mayFail whether the archive may have lost what a restore needs
+     * @param mayFail whether windows may get gaps, so that a moment or a new backup fails
+     * @param hasDamage whether objects were lost or altered. Nothing else may take a backup
      */
-    public RestoreClient(Workload workload, BooleanSupplier mayFail) {
+    public RestoreClient(Workload workload, BooleanSupplier mayFail, BooleanSupplier hasDamage) {
         this.workload = workload;
         this.simulation = workload.cluster().simulation();
         this.random = simulation.split();
         this.connection = Connection.balanced(workload, random);
         this.mayFail = mayFail;
+        this.hasDamage = hasDamage;
     }
 
     public void start() {
@@ -204,6 +208,7 @@ public final class RestoreClient {
                                             .restoreSummary()
                                             .orElseThrow()
                                             .restoreMillis();
+                            backup.wasAvailable = true;
                             lastBackups.remove(backup);
                             later(
                                     new Restoring(
@@ -216,7 +221,9 @@ public final class RestoreClient {
                         case Connection.End.Refused(ApiError error)
                                 when error instanceof ApiError.BackupNotFound
                                         || error instanceof ApiError.Validation -> {
-                            if (!mayFail.getAsBoolean() && backup.calledNanos.isPresent()) {
+                            BooleanSupplier excuse = backup.wasAvailable ? hasDamage : mayFail;
+                            if (!excuse.getAsBoolean()
+                                    && (backup.wasAvailable || backup.calledNanos.isPresent())) {
                                 workload.checkers()
                                         .unexpectedAnswer(
                                                 "restore " + backup.arn, error.toString());
@@ -273,6 +280,7 @@ public final class RestoreClient {
         private final long atMillis;
         private final String target;
         private final Optional<KnownBackup> backup;
+        private final long calledNanos = simulation.nowNanos();
         private boolean isLast;
         private boolean isAccepted;
 
@@ -322,7 +330,8 @@ public final class RestoreClient {
         }
 
         private void gone() {
-            if (isAccepted && !mayFail.getAsBoolean() && areReadsCurrent()) {
+            BooleanSupplier excuse = backup.isPresent() ? hasDamage : mayFail;
+            if (isAccepted && !excuse.getAsBoolean() && areReadsCurrent()) {
                 workload.checkers()
                         .unexpectedAnswer("describe " + target, "no table: its restore failed");
             }
@@ -345,7 +354,8 @@ public final class RestoreClient {
                         .restores()
                         .restored(
                                 source.descriptor(),
-                                atMillis,
+                                new RestoreChecker.Moment(
+                                        atMillis, calledNanos, backup.isPresent()),
                                 items,
                                 hasAccounts ? workload.accounts().generations() : List.of());
             }

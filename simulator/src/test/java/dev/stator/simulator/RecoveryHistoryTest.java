@@ -1,0 +1,70 @@
+package dev.stator.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.simulator.engine.Trace;
+import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.recovery.Incident;
+import dev.stator.simulator.recovery.RecoveryHistory;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The recovery histories of the build, and the mistakes that they must show. */
+@Execution(ExecutionMode.CONCURRENT)
+class RecoveryHistoryTest {
+    private static final int SEEDS_OF_EACH_INCIDENT = 3;
+
+    private static Verdict run(long seed, RunOptions options) {
+        return SimulationRun.verdictOf(seed, options, new Trace(0, _ -> {}));
+    }
+
+    /** Returns the histories that begin with an incident. Only the first goes on with others. */
+    private static Stream<Verdict> historiesOf(Incident incident, PlantedBug bug) {
+        RunOptions options = RunOptions.DEFAULT.withBug(bug);
+        return LongStream.range(0, SEEDS_OF_EACH_INCIDENT)
+                .mapToObj(round ->
+                        run(
+                                RecoveryHistory.seedOf(incident, round),
+                                round == 0 ? options : options.withStrikes(1)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(Incident.class)
+    void everyClaimHolds(Incident incident) {
+        historiesOf(incident, PlantedBug.NONE)
+                .forEach(verdict ->
+                        assertThat(verdict.violations())
+                                .as("./stator-simulator --seed %d", verdict.seed())
+                                .isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DELETE_DOUBTED_OBJECT, WRONG_ANSWERS, durability",
+        "HIDE_LOST_BACKUPS, DAMAGE, claims",
+        "HIDE_LOST_WINDOWS, DAMAGE, losses",
+        "TRUST_WALL_CLOCK, CLOCK_AHEAD, contents",
+        "LOAD_SKIPS_ITEM, TRANSFER, contents"
+    })
+    void theSameSeedsCatchAPlantedBug(PlantedBug bug, Incident incident, String rule) {
+        assertThat(
+                        historiesOf(incident, bug)
+                                .flatMap(verdict -> verdict.violations().stream())
+                                .filter(violation -> violation.checker().equals(rule))
+                                .findFirst())
+                .isPresent();
+    }
+
+    @Test
+    void oneSeedIsOneHistory() {
+        long seed = RecoveryHistory.seedOf(Incident.DISASTER_BESIDE_COPY, 0);
+        RunOptions options = RunOptions.DEFAULT.withStrikes(1);
+        assertThat(run(seed, options).digest()).isEqualTo(run(seed, options).digest());
+    }
+}
