@@ -18,7 +18,8 @@ public record FileProgress(
 
     /**
      * @param key of the latest object; empty before the first
-     * @param version changes if that object is replaced
+     * @param version changes if that object is replaced. The checksum of the bytes that were read
+     *     may follow
      * @param records how many of its records are done
      * @param bytesBefore the size of the objects before it, and its own once it is done
      * @param bytesRead how much of it was read while it is not done

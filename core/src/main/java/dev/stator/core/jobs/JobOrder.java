@@ -29,6 +29,10 @@ public record JobOrder(long id, String accountId, Task task, JobProgress from, b
         }
     }
 
-    /** Loads the objects of an import into its table. */
-    public record Import(Transfer transfer) implements Task {}
+    /**
+     * Loads the objects of an import into its table.
+     *
+     * @param storesChecksums whether its checkpoints may have the checksum of what was read
+     */
+    public record Import(Transfer transfer, boolean storesChecksums) implements Task {}
 }

@@ -139,7 +139,7 @@ public final class FeatureLevel {
 
     /**
      * Each account has its own quota of jobs, and the list of jobs counts attempts without
-     * progress.
+     * progress. The checkpoint of an import has a checksum.
      */
     public static final int JOB_BOUNDS = 10;
 

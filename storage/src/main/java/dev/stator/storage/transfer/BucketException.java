@@ -4,7 +4,6 @@ import dev.stator.core.transfer.BucketPath;
 import dev.stator.core.transfer.TransferFailure;
 import dev.stator.interchange.Shown;
 import dev.stator.storage.archive.jobs.JobFailedException;
-import java.util.Objects;
 
 /** A bucket cannot be used as a job needs it. The client sees the code and the message. */
 public final class BucketException extends JobFailedException {
@@ -22,10 +21,6 @@ public final class BucketException extends JobFailedException {
         return new BucketException(
                 TransferFailure.BUCKET_ERROR,
                 "The object '" + Shown.text(key) + "' was replaced or deleted while it was read");
-    }
-
-    boolean isChangeOf(String key) {
-        return Objects.equals(getMessage(), changed(key).getMessage());
     }
 
     /** Refuses a key that could lead out of its bucket. */

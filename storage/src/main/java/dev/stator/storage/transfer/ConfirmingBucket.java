@@ -1,7 +1,6 @@
 package dev.stator.storage.transfer;
 
 import dev.stator.core.transfer.TransferSpec;
-import dev.stator.interchange.Shown;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -47,18 +46,7 @@ record ConfirmingBucket(Bucket bucket) implements Bucket {
 
     @Override
     public byte[] read(Listed object, long offset, int length) throws IOException {
-        try {
-            return insisting(() -> bucket.read(object, offset, length));
-        } catch (BucketException e) {
-            if (e.isChangeOf(object.key()) && find(object.key()).equals(Optional.of(object))) {
-                throw new IOException(
-                        "the bucket lists the object '"
-                                + Shown.text(object.key())
-                                + "', and does not give it",
-                        e);
-            }
-            throw e;
-        }
+        return insisting(() -> bucket.read(object, offset, length));
     }
 
     @Override

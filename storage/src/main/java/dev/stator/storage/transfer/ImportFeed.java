@@ -2,6 +2,7 @@ package dev.stator.storage.transfer;
 
 import dev.stator.core.jobs.FileProgress;
 import dev.stator.core.jobs.FileProgress.Position;
+import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobProgress;
 import dev.stator.core.jobs.LoadPort.Row;
 import dev.stator.core.operations.expressions.IndexKeyRules;
@@ -58,6 +59,7 @@ final class ImportFeed implements Loader.Feed {
 
     private final Transfer transfer;
     private final Bucket bucket;
+    private final boolean storesChecksums;
     private final Deque<Bucket.Listed> listed = new ArrayDeque<>();
     private boolean hasListedAll;
     private boolean hasFetchedAll;
@@ -86,8 +88,9 @@ final class ImportFeed implements Loader.Feed {
     /** How many records of its first object this feed has to skip. */
     private long skipped;
 
-    ImportFeed(Transfer transfer, Bucket bucket, JobProgress from) throws IOException {
-        this.transfer = transfer;
+    ImportFeed(JobOrder.Import order, Bucket bucket, JobProgress from) throws IOException {
+        this.transfer = order.transfer();
+        this.storesChecksums = order.storesChecksums();
         this.bucket = bucket;
         items = from.items();
         sizeBytes = from.sizeBytes();
@@ -107,7 +110,7 @@ final class ImportFeed implements Loader.Feed {
         if (position.records() == FileProgress.ALL_RECORDS) {
             first = page(key).stream().filter(object -> object.sizeBytes() > 0).findFirst();
         } else {
-            first = bucket.find(key).filter(object -> object.version().equals(position.version()));
+            first = bucket.find(key).filter(object -> ObjectBytes.isOf(object, position));
             open(first.orElseThrow(() -> BucketException.changed(key)));
             skipped = position.records();
         }
@@ -158,7 +161,7 @@ final class ImportFeed implements Loader.Feed {
     }
 
     private void open(Bucket.Listed object) {
-        open = new ObjectRecords(transfer, bucket, object);
+        open = new ObjectRecords(transfer, new ObjectBytes(bucket, object, position));
         openBytes = object.sizeBytes();
         records = 0;
     }
@@ -259,7 +262,7 @@ final class ImportFeed implements Loader.Feed {
                 position =
                         new Position(
                                 position.key(),
-                                position.version(),
+                                object.bytes().version(storesChecksums),
                                 records,
                                 position.bytesBefore(),
                                 object.bytes().readBytes(),

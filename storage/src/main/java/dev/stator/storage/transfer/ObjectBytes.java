@@ -1,5 +1,6 @@
 package dev.stator.storage.transfer;
 
+import dev.stator.core.jobs.FileProgress.Position;
 import dev.stator.core.transfer.TransferFailure;
 import dev.stator.interchange.Shown;
 import dev.stator.interchange.UnreadableFileException;
@@ -14,13 +15,15 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 
 /**
  * The stored bytes of an object. Ranges are fetched ahead of the reader, so a failed call never
  * passes through a decompressor or a parser, and can be repeated.
  *
  * <p>Where the object's version is its MD5, the bytes are checked against it. An object of up to
- * {@link #AHEAD_BYTES} is checked before any of it is used.
+ * {@link #AHEAD_BYTES} is checked before any of it is used. A run that resumes also checks that the
+ * earlier one has read the same bytes.
  */
 final class ObjectBytes extends InputStream {
     /**
@@ -36,7 +39,12 @@ final class ObjectBytes extends InputStream {
 
     private static final Pattern MD5 = Pattern.compile("\"?(\\p{XDigit}{32})\"?");
 
+    private static final String CHECKSUM = " crc32c=";
+
     private final Bucket bucket;
+    private final Position from;
+    private final CRC32C ofRead = new CRC32C();
+    private final CRC32C beforeCheckpoint = new CRC32C();
     private final Bucket.Listed object;
     private final Deque<ByteBuffer> ranges = new ArrayDeque<>();
     private final MessageDigest digest;
@@ -47,7 +55,8 @@ final class ObjectBytes extends InputStream {
     /** Whether the whole object is fetched, and may differ from its MD5. */
     private boolean isInDoubt;
 
-    ObjectBytes(Bucket bucket, Bucket.Listed object) {
+    ObjectBytes(Bucket bucket, Bucket.Listed object, Position from) {
+        this.from = from;
         this.bucket = bucket;
         this.object = object;
         try {
@@ -55,6 +64,15 @@ final class ObjectBytes extends InputStream {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("the JDK has MD5", e);
         }
+    }
+
+    static boolean isOf(Bucket.Listed object, Position position) {
+        return (position.version() + CHECKSUM).startsWith(object.version() + CHECKSUM);
+    }
+
+    /** Returns the version for a checkpoint at {@link #readBytes}. */
+    String version(boolean withChecksum) {
+        return withChecksum ? object.version() + CHECKSUM + ofRead.getValue() : object.version();
     }
 
     long readBytes() {
@@ -74,6 +92,8 @@ final class ObjectBytes extends InputStream {
                             fetchedBytes,
                             (int) Math.min(RANGE_BYTES, object.sizeBytes() - fetchedBytes));
             ranges.add(ByteBuffer.wrap(range));
+            beforeCheckpoint.update(
+                    range, 0, Math.clamp(from.bytesRead() - fetchedBytes, 0, range.length));
             fetchedBytes += range.length;
             Matcher md5 = MD5.matcher(object.version());
             if (md5.matches()) {
@@ -96,8 +116,19 @@ final class ObjectBytes extends InputStream {
                 throw new BucketException(TransferFailure.BUCKET_ERROR, reason);
             }
             ranges.clear();
+            beforeCheckpoint.reset();
             fetchedBytes = 0;
             throw new IOException(reason);
+        }
+        if (!needsFetch()
+                && fetchedBytes >= from.bytesRead()
+                && from.version().contains(CHECKSUM)
+                && !from.version().endsWith(CHECKSUM + beforeCheckpoint.getValue())) {
+            throw new BucketException(
+                    TransferFailure.BUCKET_ERROR,
+                    "Two reads of the object '"
+                            + Shown.text(object.key())
+                            + "' gave different bytes");
         }
     }
 
@@ -123,6 +154,7 @@ final class ObjectBytes extends InputStream {
         int count = Math.min(length, range.remaining());
         range.get(target, at, count);
         readBytes += count;
+        ofRead.update(target, at, count);
         if (!range.hasRemaining()) {
             ranges.remove();
         }

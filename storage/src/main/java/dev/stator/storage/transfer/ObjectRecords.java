@@ -55,10 +55,10 @@ final class ObjectRecords implements AutoCloseable {
     private @Nullable RecordReader reader;
     private long sinceRecordBytes;
 
-    ObjectRecords(Transfer transfer, Bucket bucket, Bucket.Listed object) {
+    ObjectRecords(Transfer transfer, ObjectBytes ranges) {
         this.table = transfer.table();
         this.spec = (TransferSpec.Import) transfer.spec();
-        this.ranges = new ObjectBytes(bucket, object);
+        this.ranges = ranges;
     }
 
     ObjectBytes bytes() {

@@ -38,11 +38,11 @@ public final class TransferRuns implements JobRun.Opener {
                 files.begin();
                 yield new ExportRun(new ExportRecords(archive, export, from), files, from);
             }
-            case JobOrder.Import(Transfer transfer) ->
+            case JobOrder.Import order ->
                     new ImportRun(
                             surroundings,
-                            transfer.table().id(),
-                            new ImportFeed(transfer, bucketOf(transfer), from),
+                            order.transfer().table().id(),
+                            new ImportFeed(order, bucketOf(order.transfer()), from),
                             parsing);
             default -> throw new IllegalArgumentException("not a transfer: " + task);
         };

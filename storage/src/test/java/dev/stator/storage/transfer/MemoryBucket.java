@@ -26,7 +26,11 @@ final class MemoryBucket implements Bucket {
     Fault fault = (_, _) -> {};
     boolean isEncrypted;
     int reads;
-    int emptyLists;
+
+    /** Whether every third list is empty. */
+    boolean emptiesLists;
+
+    private int lists;
 
     @Override
     public boolean hasOpaqueVersion(Listed object) {
@@ -43,7 +47,7 @@ final class MemoryBucket implements Bucket {
     public List<Listed> list(String prefix, String after) {
         return objects.tailMap(after, false).keySet().stream()
                 .filter(key -> key.startsWith(prefix))
-                .limit(emptyLists-- > 0 ? 0 : LIST_MAX)
+                .limit(emptiesLists && ++lists % 3 == 0 ? 0 : LIST_MAX)
                 .flatMap(key -> find(key).stream())
                 .toList();
     }

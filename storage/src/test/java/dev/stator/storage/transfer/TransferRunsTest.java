@@ -118,9 +118,11 @@ class TransferRunsTest {
     private ImportFeed feed(Format format, Compression compression, JobProgress from)
             throws IOException {
         return new ImportFeed(
-                transferOf(
-                        new TransferSpec.Import(
-                                PATH, format, compression, Optional.empty(), List.of())),
+                new JobOrder.Import(
+                        transferOf(
+                                new TransferSpec.Import(
+                                        PATH, format, compression, Optional.empty(), List.of())),
+                        true),
                 bucket,
                 from);
     }
@@ -367,7 +369,11 @@ class TransferRunsTest {
         worker.assign(
                 List.of(
                         new JobOrder(
-                                1, "a", new JobOrder.Import(transfer), JobProgress.NONE, true)));
+                                1,
+                                "a",
+                                new JobOrder.Import(transfer, true),
+                                JobProgress.NONE,
+                                true)));
         for (int i = 0; i < 1_000; i++) {
             nanos.addAndGet(worker.step() * 1_000_000);
         }
@@ -475,12 +481,26 @@ class TransferRunsTest {
     }
 
     @Test
+    void aWrongAnswerBeforeACheckpointIsNoticedBehindIt() {
+        bucket.objects.put("a", ranges(9));
+        bucket.fault =
+                (read, answer) -> {
+                    if (read == 2) {
+                        answer[line(1).indexOf('x')] ^= 1;
+                    }
+                };
+
+        assertThatThrownBy(() -> load(Format.DYNAMODB_JSON, Compression.NONE, 1))
+                .hasMessageContaining("gave different bytes");
+    }
+
+    @Test
     void anObjectThatIsMissingOnlyInSomeAnswersIsImported() {
         bucket.isEncrypted = true;
+        bucket.emptiesLists = true;
         bucket.fault =
                 (read, _) -> {
-                    bucket.emptyLists = 1;
-                    if (read > 1 && read < 9) {
+                    if (read > 1 && read < 4) {
                         throw BucketException.changed("a");
                     }
                 };

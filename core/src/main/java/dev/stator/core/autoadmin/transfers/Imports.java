@@ -7,6 +7,7 @@ import dev.stator.core.autoadmin.records.TransferRecords;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.transfer.Transfer;
 import dev.stator.core.transfer.TransferSpec;
+import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Job;
 import dev.stator.model.table.Restore;
 import dev.stator.model.table.TableId;
@@ -90,7 +91,9 @@ final class Imports extends Fills {
 
     @Override
     protected JobOrder.Task task(TableRecord target) {
-        return new JobOrder.Import(history.running(target.id().value()).orElseThrow());
+        return new JobOrder.Import(
+                history.running(target.id().value()).orElseThrow(),
+                context.records().level() >= FeatureLevel.JOB_BOUNDS);
     }
 
     @Override

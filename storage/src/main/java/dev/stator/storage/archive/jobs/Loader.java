@@ -31,6 +31,9 @@ public final class Loader implements JobRun {
 
     static final int BATCHES_MAX = 6;
 
+    /** No further batch is read while so much is held. Only large items reach it. */
+    private static final int HELD_BYTES_MAX = 1 << 20;
+
     /** A batch that takes longer shows that the cluster is busy. */
     static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -156,7 +159,11 @@ public final class Loader implements JobRun {
                         .filter(batch -> !batch.isLoaded && batch.attempt == null)
                         .findFirst()
                         .orElse(null);
-        if (next == null && mayRead && !feed.hasEnded() && batches.size() < BATCHES_MAX) {
+        if (next == null
+                && mayRead
+                && !feed.hasEnded()
+                && batches.size() < BATCHES_MAX
+                && feed.progress().sizeBytes() - progress.sizeBytes() < HELD_BYTES_MAX) {
             next = read();
         }
         if (next == null) {
