@@ -70,19 +70,22 @@ final class Timestamps {
     }
 
     /**
-     * Dates the write with the last timestamp of {@link #next}: by the clock, if that is far below.
+     * Returns the archive's time for the last timestamp of {@link #next}: the clock, if that is far
+     * below.
      */
-    byte[] datedWrite(byte[] command, long timestampMicros) {
+    long archivedMicros(long timestampMicros) {
         long limitMicros = givenAtMicros + Dating.TOLERANCE_MICROS;
-        long micros = timestampMicros;
-        if (micros > limitMicros) {
-            // No moment may have this write and lack the transaction whose result it has read.
-            long afterMicros =
-                    Math.max(
-                            settledMicros,
-                            transactionMicros <= limitMicros ? transactionMicros : 0);
-            micros = Math.max(givenAtMicros, afterMicros + 1);
+        if (timestampMicros <= limitMicros) {
+            return timestampMicros;
         }
+        // No moment may have this write and lack the transaction whose result it has read.
+        long afterMicros =
+                Math.max(settledMicros, transactionMicros <= limitMicros ? transactionMicros : 0);
+        return Math.max(givenAtMicros, afterMicros + 1);
+    }
+
+    byte[] datedWrite(byte[] command, long timestampMicros) {
+        long micros = archivedMicros(timestampMicros);
         return dated(command, micros, micros != timestampMicros, givenAtMicros);
     }
 

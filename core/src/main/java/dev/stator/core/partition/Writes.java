@@ -449,7 +449,7 @@ final class Writes {
                         effect.map(then -> answer.inCollectionOf(then.collectionBytes()))
                                 .orElse(answer));
         if (write != null) {
-            write.changesAt(timestamp);
+            write.changesAt(timestamps.archivedMicros(timestamp));
             changed(queue, write, image, effect);
             if (image == null) {
                 timestamps.deleted(timestamp);

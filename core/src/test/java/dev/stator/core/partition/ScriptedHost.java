@@ -37,6 +37,7 @@ final class ScriptedHost implements PartitionHost {
     double load;
     long wallClockMillis = 1_000;
     long maySettleMicros;
+    @Nullable ClockJumps clockJumps;
     boolean callersHaveGivenUp;
     long collectionBytesMax = Long.MAX_VALUE;
 
@@ -170,6 +171,11 @@ final class ScriptedHost implements PartitionHost {
     @Override
     public double load() {
         return load;
+    }
+
+    @Override
+    public @Nullable ClockJumps clockJumps() {
+        return clockJumps;
     }
 
     @Override

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** A {@link Clocks.Group} as {@link WrongClocks} changes it. */
@@ -84,9 +83,9 @@ final class GroupClock {
         return gap.toMicros() - gap.fromMicros();
     }
 
-    /** Returns the silence into which a clock has gone back. That silence was a jump. */
-    Optional<Gap> silenceAt(long micros) {
-        return silences.stream().filter(gap -> gap.contains(micros + TOLERANCE_MICROS)).findFirst();
+    /** A silence into which a clock goes back was a jump. */
+    boolean wasSilentAt(long micros) {
+        return silences.stream().anyMatch(gap -> gap.contains(micros + TOLERANCE_MICROS));
     }
 
     /** Gaps whose ends lie far apart stay apart, since only one of them may be shortened later. */

@@ -223,11 +223,12 @@ final class WrongClocks {
                 && (isBelieved
                         || chain.settledMicros(mark.lsn()) <= mark.micros()
                         || stamped - mark.micros() <= CORRECTION_MICROS_MAX)) {
+            long since = wrongSince(chain, mark.micros());
             refuse(
                     table,
                     chain,
                     clock.highest.lsn(),
-                    new Gap(wrongSince(chain, mark.micros()), stamped));
+                    new Gap(isBefore ? Math.min(since, mark.micros()) : since, stamped));
         }
         if (mark.lsn() > chain.reachedLsn() || !chain.hasSpan()) {
             return;
@@ -255,7 +256,7 @@ final class WrongClocks {
      * must go on where the log was before a jump, or agree with this one.
      */
     private boolean wasAhead(DraftChain chain, long micros, long clockMicros) {
-        return chain.clock().silenceAt(clockMicros).isPresent()
+        return chain.clock().wasSilentAt(clockMicros)
                 || (isAhead(micros) && (draft.isLast() || isFresh(clockMicros)));
     }
 
@@ -268,22 +269,27 @@ final class WrongClocks {
     }
 
     /** Returns since when the times of a group may have been ahead, if this clock is right. */
-    private static long wrongSince(DraftChain chain, long clockMicros) {
+    private long wrongSince(DraftChain chain, long clockMicros) {
         GroupClock clock = chain.clock();
+        // The jump may also have come after this reading.
+        long pastMicros = Math.max(clockMicros, draft.nowMicros()) + AHEAD_MICROS_MAX;
+        for (Gap silence : clock.silences) {
+            if (silence.toMicros() > clockMicros + TOLERANCE_MICROS
+                    && silence.fromMicros() <= pastMicros) {
+                return silence.fromMicros();
+            }
+        }
         long aheadMicros = highestOf(chain) - clockMicros;
-        if (aheadMicros <= CORRECTION_MICROS_MAX && clock.silenceAt(clockMicros).isEmpty()) {
+        if (aheadMicros <= CORRECTION_MICROS_MAX) {
             return clock.refusesAny(new Gap(clockMicros, clockMicros))
                     ? clockMicros
                     : clockMicros - SHORT_JUMP_MICROS;
         }
-        return clock.silenceAt(clockMicros)
-                .or(() ->
-                        clock.silences.reversed().stream()
-                                .filter(gap ->
-                                        gap.fromMicros() <= clockMicros
-                                                && GroupClock.lengthOf(gap) >= aheadMicros)
-                                .findFirst())
+        return clock.silences.reversed().stream()
+                .filter(gap ->
+                        gap.fromMicros() <= clockMicros && GroupClock.lengthOf(gap) >= aheadMicros)
                 .map(Gap::fromMicros)
+                .findFirst()
                 .orElse(0L);
     }
 
@@ -306,7 +312,7 @@ final class WrongClocks {
                         new Gap(wrongSince(other, micros), highest + 1));
             }
         }
-        table.turnBack(chain, wrongSince(chain, micros), draft.nowMicros());
+        table.turnBack(chain, Math.min(micros, wrongSince(chain, micros)), draft.nowMicros());
     }
 
     private void refuse(DraftTable table, DraftChain chain, long lsn, Gap gap) {

@@ -351,6 +351,7 @@ public final class OldArchive implements AutoCloseable {
 
     private static Optional<String> clockGaps(Manifest manifest) {
         return manifest.tables().stream()
+                .filter(table -> table.retention().endedMicros() == 0)
                 .flatMap(table -> table.clocks().gaps().stream())
                 .map(gap -> Math.min(gap.toMicros(), manifest.head().publishedMicros()))
                 .max(Long::compare)

@@ -102,7 +102,9 @@ class WrongClocksTest {
     @ParameterizedTest
     @ValueSource(longs = {2 * 60 * SECOND, HOUR, YEAR})
     void writesOfALeaderThatWasAheadCountFromTheNextMark(long aheadMicros) throws IOException {
-        long before = fold(log.put(1, "a"));
+        fold();
+        archive.upload(1, log.put(1, "a"));
+        long before = archive.nowMicros;
         archive.upload(1, putOffBy(aheadMicros, 1, "ahead"));
         archive.drain();
         archive.succeed();

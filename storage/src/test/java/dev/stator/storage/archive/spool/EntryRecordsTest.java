@@ -9,6 +9,7 @@ import dev.stator.core.format.ArchiveRecord.Version;
 import dev.stator.core.format.Command;
 import dev.stator.core.format.Command.Change;
 import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.Dating;
 import dev.stator.core.format.EncodedCommand;
 import dev.stator.core.format.StoredItem;
 import dev.stator.core.wire.FeedPosition;
@@ -17,9 +18,11 @@ import dev.stator.core.wire.TransactionMark;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Bytes;
 import dev.stator.model.Item;
+import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.LogEntry;
+import dev.stator.storage.archive.log.ArchiveRecordCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +63,28 @@ class EntryRecordsTest {
         }
         assertThat(versionsOf(new Command.Changes(List.of(new Change.Delete(KEY, 71)))))
                 .containsExactly(new Version(KEY, 71, null));
+    }
+
+    @Test
+    void aDatingGivesTheTimeAndHasItsBytes() {
+        Dating dating = new Dating(9, new Dating.Doubt(3, 8, true));
+        byte[] command = CommandCodec.dated(CommandCodec.encode(new Command.Changes(PUT)), dating);
+        ArchiveRecord record =
+                EntryRecords.of(
+                        GROUP, TABLE, new LogEntry(4, Ballot.NONE, LogEntry.Kind.COMMAND, command));
+        BinaryWriter bytes = new BinaryWriter();
+        ArchiveRecordCodec.write(bytes, record);
+
+        assertThat(record)
+                .isEqualTo(
+                        new ArchiveRecord.Entry(
+                                GROUP,
+                                TABLE,
+                                4,
+                                List.of(new Version(KEY, 9, Bytes.wrap(ITEM.bytes()))),
+                                dating));
+        assertThat(command).endsWith(9, 3, 8, 1);
+        assertThat(bytes.toByteArray()).startsWith(17).containsSequence(4, 9, 3, 8, 1);
     }
 
     @Test

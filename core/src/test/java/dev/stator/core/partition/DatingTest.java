@@ -1,0 +1,122 @@
+package dev.stator.core.partition;
+
+import static dev.stator.core.partition.Requests.item;
+import static dev.stator.core.partition.Requests.key;
+import static dev.stator.core.partition.Requests.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.core.format.CommandCodec;
+import dev.stator.core.format.Dating;
+import dev.stator.core.format.Dating.Doubt;
+import dev.stator.core.wire.PartitionRequest;
+import dev.stator.core.wire.PartitionRequest.Finish;
+import dev.stator.core.wire.PartitionRequest.Prepare;
+import dev.stator.core.wire.TransactionId;
+import dev.stator.core.wire.TransactionMark;
+import dev.stator.model.codec.BinaryReader;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a leader's entries and marks tell the archive about its clock. */
+class DatingTest {
+    private static final long SECOND = 1_000_000;
+    private static final long HOUR = 3_600 * SECOND;
+    private static final long START = 100 * HOUR;
+    private static final TransactionId ID = new TransactionId(1, 1);
+
+    private final LeaderFixture leader = new LeaderFixture();
+    private final ScriptedHost host = leader.host;
+    private long rightMicros = START;
+
+    @BeforeEach
+    void setClock() {
+        pass(0, 0);
+        host.clockJumps = new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros);
+    }
+
+    private void pass(long micros, long aheadMicros) {
+        rightMicros += micros;
+        host.wallClockMillis = (rightMicros + aheadMicros) / 1000;
+    }
+
+    private Dating datingOf(PartitionRequest<?> request) {
+        leader.call(request);
+        BinaryReader reader = new BinaryReader(leader.log.getLast().payload());
+        var _ = CommandCodec.read(reader);
+        return CommandCodec.readDating(reader);
+    }
+
+    private static Prepare prepare(long micros) {
+        return new Prepare(
+                key("t"),
+                new TransactionMark(ID, "id", micros),
+                Optional.of(new PartitionRequest.Change.Put(item("t", 2))),
+                Optional.empty(),
+                false,
+                false);
+    }
+
+    @Test
+    void onlyALiftedWriteCarriesTheClockAfterAJump() {
+        assertThat(datingOf(put("a", 1))).isEqualTo(Dating.NONE);
+        pass(SECOND, HOUR);
+        assertThat(datingOf(put("a", 2)).doubt())
+                .isEqualTo(new Doubt(rightMicros, rightMicros + HOUR, true));
+        pass(SECOND, 0);
+        assertThat(datingOf(put("a", 3))).isEqualTo(new Dating(rightMicros, Doubt.NONE));
+        assertThat(datingOf(put("b", 1))).isEqualTo(Dating.NONE);
+    }
+
+    @Test
+    void aLiftedWriteHoldsTheSettledTimeBelowItsDating() {
+        pass(0, HOUR);
+        leader.call(put("a", 1));
+        pass(SECOND, 0);
+        leader.send(put("a", 2));
+        host.completeReads();
+        pass(SECOND, 0);
+        assertThat(leader.partition.settle(rightMicros)).hasValue(START + SECOND - 1);
+    }
+
+    @Test
+    void aShortJumpIsDoubtedForAMinuteAndAgainWhenItIsTakenBack() {
+        pass(SECOND, 5 * SECOND);
+        assertThat(datingOf(put("a", 1)).doubt())
+                .isEqualTo(new Doubt(START + SECOND, START + 6 * SECOND, false));
+        pass(2 * HOUR, 5 * SECOND);
+        assertThat(datingOf(put("a", 2))).isEqualTo(Dating.NONE);
+        long stamped = rightMicros + 5 * SECOND;
+        pass(30 * SECOND, 0);
+        assertThat(leader.partition.datingOfMark(rightMicros).doubt())
+                .isEqualTo(new Doubt(START + SECOND, stamped + 1, false));
+        assertThat(leader.partition.datingOfMark(rightMicros))
+                .isEqualTo(new Dating(rightMicros, Doubt.NONE));
+    }
+
+    @Test
+    void aClockThatIsSetBackMayHaveBeenAheadSinceTheStart() {
+        pass(10 * SECOND, 0);
+        leader.call(put("a", 1));
+        pass(10 * SECOND, -3 * SECOND);
+        assertThat(leader.partition.datingOfMark(START).doubt())
+                .isEqualTo(new Doubt(START - 3 * SECOND, START + 10 * SECOND + 1, false));
+    }
+
+    @Test
+    void aTransactionThatIsAheadKeepsItsTimestampAndDoubtsTheMomentsBefore() {
+        Dating dating = new Dating(START + 5 * SECOND, new Doubt(START, START + 5 * SECOND, false));
+        assertThat(datingOf(prepare(dating.micros()))).isEqualTo(dating);
+        assertThat(datingOf(new Finish(key("t"), ID, true))).isEqualTo(dating);
+    }
+
+    @Test
+    void noMarkComesBeforeATransactionOfTheJumpHasEnded() {
+        pass(0, HOUR);
+        leader.call(prepare(START + HOUR));
+        pass(SECOND, 0);
+        assertThat(leader.partition.settle(rightMicros)).isEmpty();
+        leader.call(new Finish(key("t"), ID, true));
+        assertThat(leader.partition.settle(rightMicros)).hasValue(rightMicros);
+    }
+}
