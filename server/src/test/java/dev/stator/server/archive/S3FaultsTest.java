@@ -172,7 +172,11 @@ class S3FaultsTest {
         "412,PreconditionFailed"
     })
     void aJobWaitsThroughAnErrorThatMayPass(int status, String code) {
-        mock.always = Answer.error(status, code);
+        mock.always =
+                new Answer(
+                        status,
+                        Map.of("x-amz-bucket-region", "us-east-1"),
+                        Answer.error(status, code).body());
         mock.sparesLists = true;
         assertOutage(() -> bucket.read(LISTED, 0, 4));
     }
