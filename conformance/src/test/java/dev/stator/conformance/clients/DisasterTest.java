@@ -228,6 +228,60 @@ class DisasterTest {
     }
 
     @Test
+    void backupsAndMomentsInAnEarlierPlaceCountWhileItIsReadable() throws Exception {
+        Path former = directory.resolve("former");
+        Path present = directory.resolve("present");
+        String arn;
+        Instant good;
+        List<String> items;
+        try (Stator moved = start("moved", former);
+                DynamoDbClient client = moved.client()) {
+            AccountContents.createOrders(client, FIRST);
+            AccountContents.writeOrders(client, "good");
+            items = AccountContents.items(client, AccountContents.ORDERS, null);
+            arn = AccountContents.backUp(client, AccountContents.ORDERS, "left");
+            // Unlike a living table, a deleted one has no log that the next start archives again.
+            LATE.createAndWait(client);
+            client.putItem(request ->
+                    request.tableName("late").item(Map.of("p", AttributeValue.fromS("kept"))));
+            good = settle(moved, client);
+            client.deleteTable(request -> request.tableName("late"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> !client.listTables().tableNames().contains("late"));
+        }
+        Path unmounted = Files.move(former, directory.resolve("unmounted"));
+        try (Stator moved = start("moved", present);
+                DynamoDbClient client = moved.client()) {
+            awaitStatus(client, arn, "CREATING");
+            var _ = settle(moved, client);
+            assertThat(verify(1, present, keyFlag()))
+                    .containsPattern("lost .* backup left .* is not in");
+            assertThat(restore(1, present, "--dry-run"))
+                    .containsPattern("lost .* backup left .* is not in");
+
+            Files.move(unmounted, former);
+            awaitStatus(client, arn, "AVAILABLE");
+            assertThat(verify(0, present, keyFlag())).contains("it lies in " + former);
+            AccountContents.restore(client, arn, "again");
+            assertThat(AccountContents.items(client, "again", null)).isEqualTo(items);
+            admin(moved, 0, "restore", "late", "--to=" + good, "--as=back");
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .until(() -> AccountContents.items(client, "back", null).size() == 1);
+        }
+    }
+
+    private static void awaitStatus(DynamoDbClient client, String arn, String status) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        client.describeBackup(request -> request.backupArn(arn))
+                                .backupDescription()
+                                .backupDetails()
+                                .backupStatusAsString()
+                                .equals(status));
+    }
+
+    @Test
     void whatTheArchiveLacksIsNamed() {
         assertThat(restore(1, archive, "--table=none")).contains("the archive has no table none");
         assertThat(restore(1, archive, "--to=2999-01-01T00:00:00Z"))
@@ -236,6 +290,13 @@ class DisasterTest {
                 .contains("has no archive of another cluster");
         assertThat(restore(1, directory.resolve("none"))).contains("is not a directory");
         assertThat(directory.resolve("none")).doesNotExist();
+        assertThat(
+                        admin(
+                                stator,
+                                1,
+                                "restore-cluster",
+                                "--from=s3://bucket/ at " + stator.endpoint()))
+                .contains("can name no other");
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.stator.core.wire.FeatureLevel;
 import dev.stator.core.wire.Message.SpoolReported;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.TableSettings;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Map;
@@ -355,6 +356,12 @@ final class ArchiveControl {
         Optional<TableDescriptor> described =
                 context.tables().find(table.id()).map(TableRecord::table);
         long createdMillis = described.map(known -> known.identity().createdAtMillis()).orElse(0L);
+        // A restored table has only a part of its items before its restore has ended.
+        long filledMillis =
+                described
+                        .map(known -> known.settings().restored())
+                        .map(TableSettings.Restored::endedMillis)
+                        .orElse(0L);
         return new ArchiveListing.Table(
                 table.id(),
                 described.map(TableDescriptor::accountId).orElse(""),
@@ -362,7 +369,11 @@ final class ArchiveControl {
                 table.retentionMillis(),
                 Optional.ofNullable(window)
                         .flatMap(present -> restorable(table.id(), Optional.of(present)))
-                        .map(known -> since(known, createdMillis)));
+                        .filter(known ->
+                                described.filter(TableDescriptor::isRestoring).isEmpty()
+                                        && known.latestMicros()
+                                                >= TimeUnit.MILLISECONDS.toMicros(filledMillis))
+                        .map(known -> since(known, Math.max(createdMillis, filledMillis))));
     }
 
     /** The archive takes a table for empty before its creation, so a window can begin earlier. */

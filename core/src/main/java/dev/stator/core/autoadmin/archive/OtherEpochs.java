@@ -58,6 +58,7 @@ final class OtherEpochs {
     private long orderedVersion = -1;
     private long orderedChanges;
     private long reviewedNanos;
+    private long retentionMillis;
     private boolean isReviewed;
     private boolean isNoting;
     private long progressNanos;
@@ -90,6 +91,8 @@ final class OtherEpochs {
         if (!claim.isSettled()) {
             return;
         }
+        status.ifPresent(told ->
+                retentionMillis = TimeUnit.MICROSECONDS.toMillis(told.moments().retentionMicros()));
         if (context.nowNanos() - reviewedNanos >= REVIEW_NANOS) {
             reviewedNanos = context.nowNanos();
             orderedVersion = -1;
@@ -108,6 +111,13 @@ final class OtherEpochs {
         }
     }
 
+    /** Returns the time by which windows end, which no jump of the clock advances. */
+    private long nowMillis() {
+        return retentionMillis == 0
+                ? context.wallMillis()
+                : Math.min(context.wallMillis(), retentionMillis);
+    }
+
     private void order() {
         BackupRecords backups = context.records().backups();
         EpochRecord record = claim.record();
@@ -123,7 +133,7 @@ final class OtherEpochs {
                                 backups.all().stream()
                                         .flatMap(backup -> backup.moment().stream())
                                         .toList(),
-                                context.wallMillis());
+                                nowMillis());
         Map<Long, Long> until = new TreeMap<>();
         Map<Long, List<Pin>> pins = new TreeMap<>();
         for (EarlierEpoch earlier : record.earlier()) {
@@ -326,7 +336,7 @@ final class OtherEpochs {
     long promisedMicros(TableId table) {
         return context.tables()
                 .find(table)
-                .map(known -> EpochHistory.promisedMicros(known.table(), context.wallMillis()))
+                .map(known -> EpochHistory.promisedMicros(known.table(), nowMillis()))
                 .orElse(0L);
     }
 
@@ -336,7 +346,7 @@ final class OtherEpochs {
         return context.host().oldArchives().isPresent()
                 && history.record().earlier().stream()
                         .filter(earlier ->
-                                !earlier.hasExpired(context.wallMillis())
+                                !earlier.hasExpired(nowMillis())
                                         && TimeUnit.MICROSECONDS.toMillis(micros)
                                                 <= earlier.leftMillis()
                                         && history.absence(earlier).isEmpty())
