@@ -33,8 +33,8 @@ import dev.stator.replication.NodeMessage;
  * <p>The switches name records only, and have no default: a new kind does not compile until it has
  * a level. A new form of an old kind needs a condition of its own.
  *
- * <p>Log entries, tables, backups and members inside a message are not examined. They hold
- * something of a level only once that level is in force, and then every node reads it.
+ * <p>Log entries, tables and members inside a message are not examined. They hold something of a
+ * level only once that level is in force, and then every node reads it.
  */
 final class MessageLevels {
     private MessageLevels() {}
@@ -308,7 +308,14 @@ final class MessageLevels {
             case AdminResponse.Recovery _, AdminResponse.ClusterPlan _, AdminResponse.Jobs _ ->
                     FeatureLevel.RESTORES;
             case AdminResponse.ThrottlingInForce _ -> FeatureLevel.THROTTLING;
-            case AdminResponse.Transfers _, AdminResponse.Backups _ -> FeatureLevel.RESTORES;
+            case AdminResponse.Transfers _ -> FeatureLevel.RESTORES;
+            case AdminResponse.Backups told ->
+                    told.backups().stream()
+                                    .anyMatch(backup ->
+                                            backup.isLost()
+                                                    || backup.state() instanceof Backup.GivenUp)
+                            ? FeatureLevel.LOSSES
+                            : FeatureLevel.RESTORES;
             case AdminResponse.Losses _ -> FeatureLevel.LOSSES;
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;

@@ -52,6 +52,9 @@ class FeatureLevelTest {
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
         }
+        if (Stream.of("Backup.Lost(", "Backup.GivenUp(").anyMatch(text::contains)) {
+            return FeatureLevel.LOSSES;
+        }
         if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
             return FeatureLevel.DEADLINES;
         }
