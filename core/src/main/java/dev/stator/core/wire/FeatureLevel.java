@@ -28,7 +28,7 @@ import java.util.Optional;
  * 8   change records that are read from the log, repairs of indexes
  * 9   sequence numbers that name their shard, tags and policies of streams, deadlines of calls,
  *     repairs of damaged replicas in place, the scrub, the archive
- * 10  damage that the archive remembers, second copies of its manifests
+ * 10  damage that the archive remembers, second copies of its manifests, dated entries
  * </pre>
  *
  * <p>Only levels 1, 8 and 9 have been released below the highest. The level rises by one with each

@@ -198,16 +198,9 @@ public final class ArchiveAdmin {
 
     /** Returns the earliest moment that a table's setting allows. */
     public long earliestMillis(PointInTimeRecovery recovery) {
-        return new PointInTimeRecovery(recovery.periodDays(), pastMillis(recovery.sinceMillis()))
+        return new PointInTimeRecovery(
+                        recovery.periodDays(), context.pastMillis(recovery.sinceMillis()))
                 .earliestMillis(status().isPresent() ? retentionMillis() : context.wallMillis());
-    }
-
-    /** Returns the time of something past, or zero if a clock that was far ahead has given it. */
-    public long pastMillis(long millis) {
-        return TimeUnit.MILLISECONDS.toMicros(millis - context.wallMillis())
-                        > Dating.SHORT_JUMP_MICROS
-                ? 0
-                : millis;
     }
 
     /** Returns whether this tenure has read every epoch that a backup or a window needs. */

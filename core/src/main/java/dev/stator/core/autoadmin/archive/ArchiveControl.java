@@ -377,9 +377,11 @@ final class ArchiveControl {
     }
 
     /** The archive takes a table for empty before its creation, so a window can begin earlier. */
-    private static Window since(Window window, long createdMillis) {
+    private Window since(Window window, long createdMillis) {
         long created =
-                Math.min(TimeUnit.MILLISECONDS.toMicros(createdMillis), window.latestMicros());
+                Math.min(
+                        TimeUnit.MILLISECONDS.toMicros(context.pastMillis(createdMillis)),
+                        window.latestMicros());
         return new Window(
                 window.table(),
                 Math.max(window.earliestMicros(), created),

@@ -11,6 +11,7 @@ import dev.stator.core.autoadmin.records.TaskQueue;
 import dev.stator.core.autoadmin.reports.Descriptions;
 import dev.stator.core.autoadmin.reports.FailureDetector;
 import dev.stator.core.autoadmin.reports.KnownReports;
+import dev.stator.core.format.Dating;
 import dev.stator.core.wire.Address;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.ClusterNode;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -112,6 +114,13 @@ public final class AdminContext {
 
     public long wallMillis() {
         return surroundings.clock().wallMillis();
+    }
+
+    /** Returns the time of something past, or zero if a clock that was far ahead has given it. */
+    public long pastMillis(long millis) {
+        return TimeUnit.MILLISECONDS.toMicros(millis - wallMillis()) > Dating.SHORT_JUMP_MICROS
+                ? 0
+                : millis;
     }
 
     /** Runs the action after the current step. */

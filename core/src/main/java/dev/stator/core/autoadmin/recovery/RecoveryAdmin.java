@@ -158,7 +158,7 @@ public final class RecoveryAdmin {
     }
 
     private RestorableTimes times(TableDescriptor table, long floorMillis) {
-        return RestorableTimes.of(archive.restorable(table.id()), archive.pastMillis(floorMillis));
+        return RestorableTimes.of(archive.restorable(table.id()), context.pastMillis(floorMillis));
     }
 
     // ---- Restores
@@ -200,7 +200,7 @@ public final class RecoveryAdmin {
         boolean wasAnother =
                 present instanceof AdminResponse.Failed(ApiError.TableNotFound _)
                         || (present instanceof AdminResponse.Table found
-                                && archive.pastMillis(found.table().identity().createdAtMillis())
+                                && context.pastMillis(found.table().identity().createdAtMillis())
                                         > request.atMillis());
         Consumer<AdminResponse> restore =
                 withTable(reply, source -> restore(request, source, reply));

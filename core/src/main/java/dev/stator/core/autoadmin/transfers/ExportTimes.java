@@ -58,7 +58,7 @@ final class ExportTimes {
     }
 
     private Optional<String> ofPeriod(long fromMillis, long toMillis, TableDescriptor table) {
-        long createdMillis = archive.pastMillis(table.identity().createdAtMillis());
+        long createdMillis = context.pastMillis(table.identity().createdAtMillis());
         long millisMin = context.host().incrementMillisMin();
         if (fromMillis < createdMillis) {
             return Optional.of(
