@@ -29,6 +29,10 @@ class ReleasedMessagesTest {
     private static final Pattern LATER_VALUE =
             Pattern.compile("Role\\.ABSENT|Kind\\.CONFIGURATION|unswept=\\[[^]]");
 
+    /** A message of level 9 carries these values only once level 10 is in force. */
+    private static final Pattern VALUE_OF_LEVEL_10 =
+            Pattern.compile("Backup\\.(Lost|GivenUp)\\(|Finding\\.Kind\\.(COPY|STORE_UNFIT)>");
+
     private record Example(String text, byte[] bytes) {
         int level() {
             return FeatureLevel.of(MessageCodec.decode(bytes).message());
@@ -66,11 +70,15 @@ class ReleasedMessagesTest {
         try (var third = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
             Method decode =
                     third.loadClass(MessageCodec.class.getName()).getMethod("decode", byte[].class);
-            assertThat(examples())
-                    .allSatisfy(example ->
-                            assertThat(decodes(decode, example.bytes()))
-                                    .as(example.text())
-                                    .isEqualTo(example.level() <= 9));
+            List<String> wrong = new ArrayList<>();
+            for (Example example : examples()) {
+                boolean isOfNine =
+                        example.level() <= 9 && !VALUE_OF_LEVEL_10.matcher(example.text()).find();
+                if (decodes(decode, example.bytes()) != isOfNine) {
+                    wrong.add(example.text().replaceFirst(".*?message=", ""));
+                }
+            }
+            assertThat(wrong).isEmpty();
         }
     }
 
