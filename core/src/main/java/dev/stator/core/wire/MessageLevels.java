@@ -320,7 +320,17 @@ final class MessageLevels {
             case AdminResponse.NamedStream _ -> NAMED_NUMBERS;
             case AdminResponse.Tags _ -> STREAM_RESOURCES;
             case AdminResponse.ReplicaCounts _, AdminResponse.Replicas _ -> HEALTH;
-            case AdminResponse.Archive _ -> FeatureLevel.ARCHIVE;
+            case AdminResponse.Archive(ArchiveListing listing) ->
+                    listing.status().stream()
+                                    .flatMap(status -> status.findings().stream())
+                                    .map(ArchiveStatus.Finding::kind)
+                                    .anyMatch(kind ->
+                                            kind == ArchiveStatus.Finding.Kind.COPY
+                                                    || kind
+                                                            == ArchiveStatus.Finding.Kind
+                                                                    .STORE_UNFIT)
+                            ? FeatureLevel.MANIFESTS_2
+                            : FeatureLevel.ARCHIVE;
             case AdminResponse.History _, AdminResponse.Alarms _ -> FeatureLevel.WATCH;
             case AdminResponse.Scrubs _ -> FeatureLevel.SCRUB;
         };

@@ -55,6 +55,9 @@ class FeatureLevelTest {
         if (Stream.of("Backup.Lost(", "Backup.GivenUp(").anyMatch(text::contains)) {
             return FeatureLevel.LOSSES;
         }
+        if (Stream.of("Finding.Kind.COPY", "Finding.Kind.STORE_UNFIT").anyMatch(text::contains)) {
+            return FeatureLevel.MANIFESTS_2;
+        }
         if (Stream.of("IndexUnits(").anyMatch(text::contains)) {
             return FeatureLevel.DEADLINES;
         }
