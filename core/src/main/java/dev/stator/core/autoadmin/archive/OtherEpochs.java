@@ -261,7 +261,7 @@ final class OtherEpochs {
         }
         long endMillis =
                 !isOwn(found.manifest())
-                        ? 0
+                        ? forkMillis(found)
                         : TimeUnit.MICROSECONDS.toMillis(
                                 found.windows().values().stream()
                                         .mapToLong(Window::latestMicros)
@@ -269,6 +269,24 @@ final class OtherEpochs {
                                         .orElse(0));
         return new Seen(
                 found.where().place(), known.manifest(), Math.max(known.untilMillis(), endMillis));
+    }
+
+    /**
+     * Returns up to where the epoch was this cluster's when another tenure took it over, or zero.
+     */
+    private long forkMillis(Found found) {
+        List<ArchiveAssignment.Vouched> nodes = poll.vouched();
+        if (!nodes.stream()
+                .map(ArchiveAssignment.Vouched::node)
+                .toList()
+                .containsAll(poll.presentNodes())) {
+            return 0;
+        }
+        return found.ends().stream()
+                .filter(end -> end.isOf(nodes))
+                .mapToLong(end -> TimeUnit.MICROSECONDS.toMillis(end.latestMicros()))
+                .max()
+                .orElse(0);
     }
 
     private boolean isOwn(ArchiveStatus.Manifest manifest) {

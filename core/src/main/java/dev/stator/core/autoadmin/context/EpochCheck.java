@@ -5,6 +5,7 @@ import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Window;
 import dev.stator.core.wire.ArchivedMoments.Loss;
+import dev.stator.core.wire.TenureEnd;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.model.table.TableId;
 import java.util.List;
@@ -56,7 +57,8 @@ public record EpochCheck(Optional<Contents> contents, String error, long demandS
             ArchiveStatus.Manifest manifest,
             Map<TableId, Window> windows,
             List<Loss> losses,
-            Map<Pin, String> pins)
+            Map<Pin, String> pins,
+            List<TenureEnd> ends)
             implements Contents {}
 
     public Optional<Found> found() {

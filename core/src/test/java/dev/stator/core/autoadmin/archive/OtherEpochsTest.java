@@ -125,7 +125,8 @@ class OtherEpochsTest implements OldArchivePort {
                                 9, endMillis, 0, 0, List.of(new Folded(NODE_A, List.of(folded)))),
                         Map.of(table, new Window(table, 0, endMillis * 1000, List.of())),
                         List.of(),
-                        Map.of()));
+                        Map.of(),
+                        List.of()));
     }
 
     private boolean has(long millis) {

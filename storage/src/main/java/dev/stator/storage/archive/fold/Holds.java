@@ -2,6 +2,9 @@ package dev.stator.storage.archive.fold;
 
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
+import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.TenureEnd;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableId;
 import dev.stator.storage.archive.manifest.Manifest;
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +37,9 @@ final class Holds {
     private static final long PERIOD_MICROS_MAX =
             TimeUnit.DAYS.toMicros(PointInTimeRecovery.PERIOD_DAYS_MAX);
 
+    private static final int ENDS_MAX = 16;
+
+    private final List<TenureEnd> ends = new ArrayList<>();
     private final NavigableMap<Need, Long> untilMicros = new TreeMap<>();
 
     private SortedSet<Need> needs;
@@ -62,6 +69,24 @@ final class Holds {
             }
         }
         var _ = renew(found);
+        ends.addAll(manifest.sharing().ends());
+        endOf(manifest).ifPresent(ends::add);
+        ends.subList(0, Math.max(0, ends.size() - ENDS_MAX)).clear();
+    }
+
+    private static Optional<TenureEnd> endOf(Manifest manifest) {
+        List<Folded> lastRuns =
+                manifest.folded().stream()
+                        .filter(node -> !node.runs().isEmpty())
+                        .map(node -> new Folded(node.node(), List.of(node.runs().getLast())))
+                        .toList();
+        return manifest.tables().stream()
+                .flatMap(table -> table.window(0).stream())
+                .map(Window::latestMicros)
+                .max(Long::compare)
+                .map(micros ->
+                        new TenureEnd(
+                                Math.min(micros, manifest.head().publishedMicros()), lastRuns));
     }
 
     static Need windowOf(TableHistory table) {
@@ -87,7 +112,13 @@ final class Holds {
     Sharing toSharing() {
         List<Hold> holds = new ArrayList<>();
         untilMicros.forEach((need, until) -> holds.add(new Hold(need, until)));
-        return new Sharing(runMicros, gainedMicros, List.copyOf(needs), holds, others);
+        return new Sharing(
+                runMicros,
+                gainedMicros,
+                List.copyOf(needs),
+                holds,
+                others,
+                holds.isEmpty() ? List.of() : ends);
     }
 
     /** Returns whether that changes the manifest. */

@@ -4,6 +4,7 @@ import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus.Finding.Kind;
 import dev.stator.core.wire.ArchiveStatus.Folded;
 import dev.stator.core.wire.ArchiveStatus.Gap;
+import dev.stator.core.wire.TenureEnd;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -415,6 +416,13 @@ final class ManifestCodec {
                                 seen.number(),
                                 seen.sinceMicros(),
                                 ORDERS.indexOf(seen.order())));
+        list(
+                out,
+                sharing.ends(),
+                end -> {
+                    out.writeVarint(end.latestMicros());
+                    list(out, end.folded(), folded -> write(out, folded));
+                });
     }
 
     private static Sharing sharing(BinaryReader in) {
@@ -430,7 +438,8 @@ final class ManifestCodec {
                                         in.readVarint(),
                                         in.readVarint(),
                                         in.readVarint(),
-                                        coded(in, ORDERS, "order of epochs"))));
+                                        coded(in, ORDERS, "order of epochs"))),
+                list(in, () -> new TenureEnd(in.readVarint(), list(in, () -> folded(in)))));
     }
 
     private static void write(BinaryWriter out, Sharing.Need need) {

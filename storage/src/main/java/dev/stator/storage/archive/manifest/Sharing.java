@@ -1,5 +1,6 @@
 package dev.stator.storage.archive.manifest;
 
+import dev.stator.core.wire.TenureEnd;
 import dev.stator.model.table.TableId;
 import java.util.Comparator;
 import java.util.List;
@@ -15,15 +16,23 @@ import java.util.stream.Stream;
  *     epoch. That window stands for those of all tables
  * @param holds what another cluster may need
  * @param others the other epochs of the folder
+ * @param ends of the last tenures, the oldest first
  */
 public record Sharing(
-        long runMicros, long gainedMicros, List<Need> needs, List<Hold> holds, List<Seen> others) {
-    public static final Sharing NONE = new Sharing(0, 0, List.of(), List.of(), List.of());
+        long runMicros,
+        long gainedMicros,
+        List<Need> needs,
+        List<Hold> holds,
+        List<Seen> others,
+        List<TenureEnd> ends) {
+    public static final Sharing NONE =
+            new Sharing(0, 0, List.of(), List.of(), List.of(), List.of());
 
     public Sharing {
         needs = List.copyOf(needs);
         holds = List.copyOf(holds);
         others = List.copyOf(others);
+        ends = List.copyOf(ends);
     }
 
     /**

@@ -298,7 +298,14 @@ final class EpochChecker implements AutoCloseable {
                 new ArchiveStatus.Manifest(
                         manifestRead, view.writtenMillis(), 0, 0, view.manifest().folded());
         Contents found =
-                new EpochCheck.Found(view.old(), readsParts, manifest, windows, losses, pins);
+                new EpochCheck.Found(
+                        view.old(),
+                        readsParts,
+                        manifest,
+                        windows,
+                        losses,
+                        pins,
+                        view.manifest().sharing().ends());
         if (readsParts) {
             end(found, losses.isEmpty() && pins.values().stream().allMatch(String::isEmpty));
         } else {

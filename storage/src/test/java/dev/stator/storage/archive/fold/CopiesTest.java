@@ -9,6 +9,7 @@ import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Finding;
 import dev.stator.core.wire.ArchiveStatus.State;
 import dev.stator.core.wire.FeatureLevel;
+import dev.stator.core.wire.TenureEnd;
 import dev.stator.storage.archive.layer.Epoch;
 import dev.stator.storage.archive.manifest.Manifests;
 import dev.stator.storage.archive.objects.BlockSeal;
@@ -248,6 +249,24 @@ class CopiesTest {
 
         first.drain();
         assertThat(log.textsAt(first.nowMicros)).containsExactly("last");
+    }
+
+    @Test
+    void aManifestSaysUpToWhereItsEpochIsTheOriginals() throws IOException {
+        first.upload(1, log.mark());
+        writeAndCopy(false);
+        long forkMicros = first.nowMicros;
+        var original = first.assignment().vouched();
+        for (int start = 0; start < 3; start++) {
+            pass(1, MINUTE);
+            first.restart(0);
+            first.succeed();
+        }
+        assertThat(new Manifests(first.epoch()).latestAbove(0).orElseThrow().sharing().ends())
+                .hasSize(3)
+                .filteredOn(end -> end.isOf(original))
+                .extracting(TenureEnd::latestMicros)
+                .containsExactly(forkMicros);
     }
 
     @Test
