@@ -137,7 +137,12 @@ final class EpochChecker implements AutoCloseable {
             } else if (archive.isCurrent()) {
                 finish(archive.view().orElseThrow());
             } else {
+                int soundBefore = sound.size();
                 archive.step(setup.clock().getAsLong());
+                if (sound.size() > soundBefore) {
+                    failures = 0;
+                    result = new EpochCheck(result.contents(), "", result.demandServed());
+                }
             }
         } catch (IOException | RuntimeException e) {
             isSound = false;

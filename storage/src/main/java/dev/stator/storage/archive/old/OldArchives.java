@@ -6,6 +6,7 @@ import dev.stator.core.wire.ClusterRestore.Query;
 import dev.stator.core.wire.ClusterRestore.Reading;
 import dev.stator.model.table.OldEpoch;
 import dev.stator.storage.archive.objects.WrongKeyException;
+import dev.stator.storage.archive.read.NotRestorableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -81,6 +82,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         volatile long usedMicros;
         volatile Survey survey = new Reading("looking for the archive");
         @Nullable OldEpoch old;
+        int failures;
 
         Asked(Query query) {
             this.query = query;
@@ -316,10 +318,17 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
                             .plan(asked.query.atMillis(), asked.query.tables());
             return false;
         } catch (IOException e) {
-            if (!open.archive.met(e) || open.archive.isCurrent()) {
+            if (open.archive.met(e) && !open.archive.isCurrent()) {
+                return true;
+            }
+            if (e instanceof Inventory.NotInArchiveException
+                    || e instanceof NotRestorableException
+                    || e instanceof WrongKeyException
+                    || ++asked.failures >= FAILURES_MAX) {
                 throw e;
             }
-            return true;
+            asked.survey = new Reading("reading the list of tables; waiting: " + e.getMessage());
+            return false;
         }
     }
 

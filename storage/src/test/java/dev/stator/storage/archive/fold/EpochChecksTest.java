@@ -15,9 +15,11 @@ import dev.stator.storage.archive.old.OldArchives;
 import dev.stator.storage.archive.old.OldSource;
 import dev.stator.storage.archive.old.Place;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** An epoch that the cluster has left is checked where it lies. */
@@ -100,6 +102,15 @@ class EpochChecksTest {
         assertThat(checkAfter(0).error()).contains("the store is away");
         store.failureRate = 0;
         assertThat(checkAfter(MINUTE)).isEqualTo(before);
+    }
+
+    @Test
+    void singleFailuresDoNotAddUpToAnError() throws IOException {
+        List.of("two", "three", "four").forEach(this::backUp);
+        Set<String> failed = new HashSet<>();
+        store.isRefused = name -> name.contains("/layers/") && failed.add(name);
+        assertThat(foundAfter(0).pins()).containsEntry(pin, "");
+        assertThat(failed).hasSizeGreaterThan(3);
     }
 
     @Test
