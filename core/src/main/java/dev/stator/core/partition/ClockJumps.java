@@ -21,9 +21,15 @@ public final class ClockJumps {
 
     private static final int READINGS_MAX = 3;
 
+    /**
+     * A node whose clock alone has gone back leads nothing after this time, and so doubts no past.
+     */
+    private static final long DEPOSED_MICROS = TimeUnit.SECONDS.toMicros(15);
+
     private final LongSupplier wallMicros;
     private final LongSupplier monotonicMicros;
     private final long startedMicros;
+    private final long waitMicros;
 
     /** The last reading of the wall clock, and how far that was above the monotonic clock. */
     private long lastMicros;
@@ -40,7 +46,8 @@ public final class ClockJumps {
 
     private Doubt corrected = Doubt.NONE;
 
-    public ClockJumps(LongSupplier wallMicros, LongSupplier monotonicMicros) {
+    public ClockJumps(LongSupplier wallMicros, LongSupplier monotonicMicros, long settleLagMicros) {
+        waitMicros = Math.min(settleLagMicros, DEPOSED_MICROS);
         this.wallMicros = wallMicros;
         this.monotonicMicros = monotonicMicros;
         startedMicros = monotonicMicros.getAsLong();
@@ -108,6 +115,9 @@ public final class ClockJumps {
      * Returns the moments that a recent jump back puts in doubt, unless the entries have said so.
      */
     Doubt corrected() {
-        return lastMicros - landedMicros < 2 * SHORT_JUMP_MICROS ? corrected : Doubt.NONE;
+        long ageMicros = lastMicros - landedMicros;
+        return ageMicros >= waitMicros && ageMicros < 2 * SHORT_JUMP_MICROS
+                ? corrected
+                : Doubt.NONE;
     }
 }

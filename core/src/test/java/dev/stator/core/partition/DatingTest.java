@@ -32,7 +32,7 @@ class DatingTest {
     @BeforeEach
     void setClock() {
         pass(0, 0);
-        host.clockJumps = new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros);
+        host.clockJumps = new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros, 0);
     }
 
     private void pass(long micros, long aheadMicros) {
@@ -101,6 +101,17 @@ class DatingTest {
         pass(10 * SECOND, -3 * SECOND);
         assertThat(leader.partition.datingOfMark(START).doubt())
                 .isEqualTo(new Doubt(START - 3 * SECOND, START + 10 * SECOND + 1, false));
+    }
+
+    @Test
+    void aNodeOfAClusterDoubtsThePastOnlyIfItGoesOnLeading() {
+        host.clockJumps =
+                new ClockJumps(() -> host.wallClockMillis * 1000, () -> rightMicros, 60 * SECOND);
+        leader.call(put("a", 1));
+        pass(10 * SECOND, -3 * SECOND);
+        assertThat(leader.partition.datingOfMark(START).doubt()).isEqualTo(Doubt.NONE);
+        pass(15 * SECOND, -3 * SECOND);
+        assertThat(leader.partition.datingOfMark(START).doubt().isEmpty()).isFalse();
     }
 
     @Test

@@ -152,7 +152,8 @@ final class HistoryThread implements AutoCloseable {
     /** Returns a recent death or freeze of this process, which could raise no alarm meanwhile. */
     List<Condition> faults() {
         return lastFault
-                .filter(fault -> System.currentTimeMillis() - fault.toMillis() < FAULT_MILLIS)
+                .filter(fault ->
+                        Math.abs(System.currentTimeMillis() - fault.toMillis()) < FAULT_MILLIS)
                 .map(fault ->
                         new Condition(
                                 AlarmKind.NODE_WAS_SILENT,

@@ -98,7 +98,7 @@ final class ExportRecords {
 
     /**
      * The reader does not tell when an item was deleted, so a delete has the period's last
-     * timestamp.
+     * timestamp. So has an item whose timestamp a wrong clock has lifted beyond that.
      */
     private Optional<ExportRecord> changeOf(
             Item keyed, Optional<StoredItem> after, Optional<StoredItem> before) {
@@ -113,7 +113,7 @@ final class ExportRecords {
                 spec.increment().orElseThrow().view() == TransferSpec.View.NEW_AND_OLD_IMAGES;
         return Optional.of(
                 new ExportRecord.Changed(
-                        writtenMicros.orElse(export.atMicros()),
+                        Math.min(export.atMicros(), writtenMicros.orElse(export.atMicros())),
                         export.table().key().keyOf(keyed),
                         after.map(image -> filter.project(image.item())),
                         before.filter(_ -> hasOld).map(image -> filter.project(image.item()))));

@@ -66,7 +66,8 @@ public final class ShardContext {
                         ? null
                         : new ClockJumps(
                                 () -> TimeUnit.MILLISECONDS.toMicros(port.wallClockMillis()),
-                                spool::monotonicMicros);
+                                spool::monotonicMicros,
+                                spool.settleLagMicros());
         this.nowNanos = nowNanos;
         this.lastCallId = setup.incarnation() << INCARNATION_SHIFT;
         this.address = new Address(setup.self(), Address.Role.STORAGE, setup.index());
