@@ -45,6 +45,7 @@ final class Incidents {
     /** The archivist takes an object for damaged after five minutes. */
     private static final Duration FAILING = Duration.ofMinutes(6);
 
+    private static final Duration DOUBTED = Duration.ofHours(1);
     private static final List<Duration> CLOCK_ERRORS =
             List.of(
                     Duration.ofMinutes(2),
@@ -327,6 +328,21 @@ final class Incidents {
         for (Table table : site.promises.tables) {
             times.forEach(millis -> claims.check(new Moment(table, millis)));
         }
+        if (error.equals(CLOCK_ERRORS.getFirst().negated())) {
+            releaseDoubtedMoments(times.getFirst() + error.toMillis());
+        }
+    }
+
+    /**
+     * A clock that is set back a little may have been ahead, so the hour before may be refused for
+     * it.
+     */
+    private void releaseDoubtedMoments(long jumpMillis) {
+        site.promises.moments.removeIf(moment ->
+                moment.millis() >= jumpMillis - DOUBTED.toMillis()
+                        && restores.failureOf(moment)
+                                .filter(why -> why.contains("clock was wrong"))
+                                .isPresent());
     }
 
     private void retention() {
