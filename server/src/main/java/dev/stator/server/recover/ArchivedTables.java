@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The tables of an archive, or one backup, without the keys that damage has taken. */
@@ -156,7 +155,7 @@ final class ArchivedTables implements TableSource {
                             new ArchiveReader(view.epoch(), OfflineArchive.MEMORY_BYTES);
                     long count = 0;
                     try {
-                        for (KeyRange keys : besides(lost)) {
+                        for (KeyRange keys : KeySlices.besides(lost)) {
                             ArchivedItems items =
                                     reader.at(moment.table(), keys, moment.atMicros());
                             for (ArchivedItem item = items.next();
@@ -176,14 +175,6 @@ final class ArchivedTables implements TableSource {
                     }
                     return new Report.Section(table, count, moment.atMicros(), findings);
                 });
-    }
-
-    private static List<KeyRange> besides(List<KeyRange> lost) {
-        var slices = KeySlices.of(lost, Function.identity());
-        return slices.entrySet().stream()
-                .filter(slice -> slice.getValue().isEmpty())
-                .map(slice -> new KeyRange(slice.getKey(), slices.higherKey(slice.getKey())))
-                .toList();
     }
 
     private static Finding missing(KeyRange keys) {

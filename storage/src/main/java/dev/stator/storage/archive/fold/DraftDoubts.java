@@ -22,16 +22,33 @@ final class DraftDoubts {
         return all;
     }
 
-    /** Puts keys of a part in doubt, for all spans that the table has now. */
+    /**
+     * Puts keys of a part in doubt, for the spans that are not known to have begun after its layer.
+     */
     void add(Layer.Id layer, Layer.Part part, KeyRange keys, TableHistory table) {
+        List<Span> spans =
+                table.allSpans().stream()
+                        .filter(span ->
+                                span.range().intersect(keys).isPresent() && !isLater(span, layer))
+                        .toList();
         all.add(
                 new Doubt(
                         layer,
                         part.number(),
                         keys,
-                        floorsOf(table.allSpans(), keys),
+                        floorsOf(spans, keys),
                         table.clocks().countsFrom(part.oldestMicrosOf(table.id()).orElseThrow()),
                         false));
+    }
+
+    private boolean isLater(Span span, Layer.Id layer) {
+        List<Doubt> earlier =
+                all.stream()
+                        .filter(doubt ->
+                                doubt.layer().equals(layer)
+                                        && doubt.range().intersect(span.range()).isPresent())
+                        .toList();
+        return !earlier.isEmpty() && earlier.stream().noneMatch(doubt -> doubt.covers(span));
     }
 
     private static SortedSet<Long> floorsOf(List<Span> spans, KeyRange keys) {
@@ -58,15 +75,10 @@ final class DraftDoubts {
         for (Doubt doubt : take(each -> each.covers(base))) {
             SortedSet<Long> others = new TreeSet<>(doubt.floors());
             others.remove(base.floor());
-            var slices = KeySlices.of(List.of(base), Span::range);
-            slices.forEach((from, within) ->
-                    new KeyRange(from, slices.higherKey(from))
-                            .intersect(doubt.range())
-                            .ifPresent(keys ->
-                                    all.add(
-                                            doubt.with(
-                                                    keys,
-                                                    within.isEmpty() ? doubt.floors() : others))));
+            all.add(doubt.with(doubt.range().intersect(base.range()).orElseThrow(), others));
+            KeySlices.besides(List.of(base.range())).stream()
+                    .flatMap(keys -> keys.intersect(doubt.range()).stream())
+                    .forEach(keys -> all.add(doubt.with(keys, doubt.floors())));
         }
     }
 

@@ -23,6 +23,8 @@ final class Fold {
     /** A step reads at most so many times the buffer's size, since most of it is copies. */
     private static final int READ_FACTOR = 4;
 
+    private static final int OUTAGE_HOLE_WAITS = 30;
+
     private final Epoch epoch;
     private final ArchivistOptions options;
     private final Draft draft;
@@ -55,7 +57,8 @@ final class Fold {
         while (objects < OBJECTS_PER_STEP_MAX
                 && readBytes < READ_FACTOR * options.bufferBytes()
                 && !isFull()) {
-            LogObjectName name = reading != null ? reading.name() : logs.next(draft.nowMicros());
+            LogObjectName name =
+                    reading != null ? reading.name() : logs.next(draft.holds().runMicros());
             if (name == null) {
                 break;
             }
@@ -65,12 +68,24 @@ final class Fold {
             } catch (IOException e) {
                 reading = null;
                 BadObject bad = BadObject.of(e);
-                if (logs.givesUp(name, draft.nowMicros(), options.holeWaitMicros() / 2)) {
+                if (logs.givesUp(name, draft.holds().runMicros(), waitMicros(name))) {
                     skip(name, bad);
                 }
             }
         }
         return objects > 0;
+    }
+
+    /** An object that the store lists, while no node's objects read well, points to an outage. */
+    private long waitMicros(LogObjectName bad) throws IOException {
+        String name = bad.toString();
+        boolean mayBeOutage =
+                !draft.isLast()
+                        && !logs.hasReadWellSince(bad.node())
+                        && !epoch.store().list(name, "", 1).isEmpty();
+        return mayBeOutage
+                ? OUTAGE_HOLE_WAITS * options.holeWaitMicros()
+                : options.holeWaitMicros() / 2;
     }
 
     private boolean isFull() {
@@ -89,7 +104,7 @@ final class Fold {
             ArchiveRecord record = records.next();
             if (record == null) {
                 reading = null;
-                logs.readWell(name);
+                logs.readWell(name, draft.holds().runMicros());
                 done(name);
                 break;
             }
@@ -117,7 +132,8 @@ final class Fold {
                     bad.detail() + (more == 0 ? "" : ", and the next " + more + " too"),
                     false);
         }
-        done(last);
+        logs.done(last);
+        draft.changed();
     }
 
     private LogObjectName lastMissingFrom(LogObjectName first) throws IOException {

@@ -40,6 +40,7 @@ final class LogObjects {
 
     private BooleanSupplier mayOthersFold = () -> false;
     private NodeId lastNode = new NodeId(0, 0);
+    private long readWellMicros = -1;
 
     /** The nodes whose last object that was read is missing or altered. */
     private final Map<NodeId, BadReads> badReads = new HashMap<>();
@@ -155,8 +156,7 @@ final class LogObjects {
         BadReads last =
                 badReads.getOrDefault(name.node(), new BadReads(name, 0, nowMicros, 0, false));
         int count = last.name().equals(name) ? last.count() + 1 : 1;
-        boolean hasWaited =
-                mayBeDeleted(name) || Math.abs(nowMicros - last.sinceMicros()) >= waitMicros;
+        boolean hasWaited = mayBeDeleted(name) || nowMicros - last.sinceMicros() >= waitMicros;
         badReads.put(
                 name.node(),
                 new BadReads(
@@ -168,15 +168,20 @@ final class LogObjects {
         return count >= Epoch.READS && hasWaited;
     }
 
-    void readWell(LogObjectName name) {
+    /** Returns whether any object has read well since those of a node began to fail. */
+    boolean hasReadWellSince(NodeId node) {
+        BadReads bad = badReads.get(node);
+        return bad != null && readWellMicros >= bad.sinceMicros();
+    }
+
+    void readWell(LogObjectName name, long nowMicros) {
+        readWellMicros = nowMicros;
         badReads.remove(name.node());
     }
 
     private boolean isPaused(NodeId node, long nowMicros) {
         BadReads bad = badReads.get(node);
-        return bad != null
-                && bad.isPaused()
-                && Math.abs(nowMicros - bad.lastMicros()) < RETRY_MICROS;
+        return bad != null && bad.isPaused() && nowMicros - bad.lastMicros() < RETRY_MICROS;
     }
 
     /** Returns the object to fold next, or null if there is none. */

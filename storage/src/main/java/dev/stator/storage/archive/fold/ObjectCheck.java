@@ -33,6 +33,9 @@ final class ObjectCheck {
     /** What a request for a missing object counts for. */
     private static final int REQUEST_BYTES = 10_000;
 
+    /** Once a part has changed, a step reads so many, since each step then publishes a manifest. */
+    private static final int CHANGED_PARTS_MAX = 16;
+
     private final Epoch epoch;
     private final Draft draft;
     private final long periodMicros;
@@ -142,8 +145,11 @@ final class ObjectCheck {
             return;
         }
         Layer.Part part = layer.parts().get(nextPart);
-        check(layer, nextPart);
-        nextPart++;
+        int end = Math.min(layer.parts().size(), nextPart + CHANGED_PARTS_MAX);
+        do {
+            check(layer, nextPart);
+            nextPart++;
+        } while (draft.isChanged() && nextPart < end);
         lastReadMicros = draft.nowMicros();
         double rate = Math.max(BYTES_PER_MICRO_MIN, 2.0 * draft.sizeBytes() / periodMicros);
         pauseMicros = (long) (part.sizeBytes() / rate);

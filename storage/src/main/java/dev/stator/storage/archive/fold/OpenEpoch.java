@@ -72,8 +72,10 @@ final class OpenEpoch {
         merges = new Merges(epoch, options, draft, trash, check);
         sweep = new Sweep(watch, draft, logs, trash, merges::writes);
         wanted = new WantedBases(draft, logs, options.holeWaitMicros());
-        if (latest.head().number() != draft.number()) {
-            // The damaged successor of that manifest may have had layers deleted.
+        if (latest.head().number() != draft.number()
+                || latest.layers().stream().anyMatch(layer -> layer.checkedMicros() == 0)) {
+            // A damaged manifest may have had layers deleted, and version 1 only marks damaged
+            // ones.
             check.demandLayers();
         }
     }

@@ -43,4 +43,13 @@ public final class KeySlices {
         PlacementKey to = range.to();
         return to == null ? slices.tailMap(first) : slices.subMap(first, to);
     }
+
+    /** Returns the keys that none of the ranges has, in order. */
+    public static List<KeyRange> besides(List<KeyRange> ranges) {
+        var slices = of(ranges, Function.identity());
+        return slices.entrySet().stream()
+                .filter(slice -> slice.getValue().isEmpty())
+                .map(slice -> new KeyRange(slice.getKey(), slices.higherKey(slice.getKey())))
+                .toList();
+    }
 }

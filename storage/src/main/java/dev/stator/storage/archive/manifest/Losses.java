@@ -60,41 +60,29 @@ public record Losses(Manifest manifest, TableHistory table) {
         if (table.doubts().isEmpty()) {
             return List.of();
         }
-        var sound = KeySlices.of(spansAt(table.sound(), micros), Span::range);
-        List<Doubt> doubts = doubtsAt(micros);
-        List<KeyRange> lost = new ArrayList<>();
-        sound.forEach((from, spans) -> {
-            KeyRange keys = new KeyRange(from, sound.higherKey(from));
-            if (spans.isEmpty()
-                    && doubts.stream()
-                            .anyMatch(doubt -> doubt.range().intersect(keys).isPresent())) {
-                lost.add(keys);
-            }
-        });
-        return lost;
+        List<Doubt> doubts = doubtsAt(micros).toList();
+        return KeySlices.besides(spansAt(table.sound(), micros).stream().map(Span::range).toList())
+                .stream()
+                .filter(keys ->
+                        doubts.stream()
+                                .anyMatch(doubt -> doubt.range().intersect(keys).isPresent()))
+                .toList();
     }
 
-    /** Names the object that a lost moment needs. */
+    /** Names a damaged object that a lost moment needs. */
     public String causeAt(long micros) {
-        List<String> causes =
-                doubtsAt(micros).stream()
-                        .flatMap(this::damageOf)
-                        .map(Damage::cause)
-                        .distinct()
-                        .toList();
-        if (causes.isEmpty()) {
-            return "an object was missing or damaged";
-        }
-        return causes.getFirst()
-                + (causes.size() == 1 ? "" : ", and " + (causes.size() - 1) + " more");
+        return doubtsAt(micros)
+                .flatMap(this::damageOf)
+                .map(Damage::cause)
+                .findFirst()
+                .orElse("an object was missing or damaged");
     }
 
-    private List<Doubt> doubtsAt(long micros) {
+    private Stream<Doubt> doubtsAt(long micros) {
         List<Span> spans = spansAt(table, micros);
         return table.doubts().stream()
                 .filter(doubt ->
-                        doubt.fromMicros() <= micros && spans.stream().anyMatch(doubt::covers))
-                .toList();
+                        doubt.fromMicros() <= micros && spans.stream().anyMatch(doubt::covers));
     }
 
     private static List<Span> spansAt(TableHistory history, long micros) {

@@ -2,6 +2,8 @@ package dev.stator.storage.archive.manifest;
 
 import dev.stator.model.key.KeyRange;
 import dev.stator.storage.archive.layer.Rank;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A range of keys and of moments that the layers give rightly. An item at such a moment is its
@@ -22,5 +24,19 @@ public record Span(KeyRange range, long floor, long fromMicros, long toMicros) {
 
     public Span to(long micros) {
         return new Span(range, floor, fromMicros, micros);
+    }
+
+    /** Returns spans that have all of this one, but one moment of some keys. */
+    List<Span> without(KeyRange keys, long micros) {
+        if (!contains(micros) || range.intersect(keys).isEmpty()) {
+            return List.of(this);
+        }
+        List<Span> rest =
+                new ArrayList<>(
+                        List.of(to(micros - 1), new Span(range, floor, micros + 1, toMicros)));
+        KeySlices.besides(List.of(keys)).stream()
+                .flatMap(others -> others.intersect(range).stream())
+                .forEach(others -> rest.add(new Span(others, floor, micros, micros)));
+        return rest;
     }
 }

@@ -78,6 +78,16 @@ public record TableHistory(
         }
         List<Span> soundSpans =
                 spans().stream().flatMap(span -> Doubt.cut(span, counted).stream()).toList();
+        for (FrozenPin pin : soundPins) {
+            if (pin.span().isEmpty()) {
+                // A later base has the moment too, but with the writes that the pin keeps out.
+                soundSpans =
+                        soundSpans.stream()
+                                .flatMap(span ->
+                                        span.without(pin.span().range(), pin.micros()).stream())
+                                .toList();
+            }
+        }
         return new TableHistory(
                 id,
                 retention,
@@ -121,10 +131,12 @@ public record TableHistory(
         if (pins.isEmpty()) {
             return pins;
         }
+        boolean hasGaps = !clocks.gaps().isEmpty();
         return windowOf(sound().allSpans(), List.of(), 0)
                 .map(all ->
                         pins.stream()
-                                .filter(pin -> all.contains(pin) && !clocks.refuses(pin))
+                                .filter(pin ->
+                                        all.contains(pin) && !(hasGaps && clocks.refuses(pin)))
                                 .toList())
                 .orElse(List.of());
     }

@@ -89,6 +89,7 @@ public final class OldArchive implements AutoCloseable {
     private Predicate<String> wasSound = _ -> false;
     private Consumer<String> onSound = _ -> {};
     private boolean checks;
+    private boolean hasMetDamage;
     private long checkedBytes;
     private long uncheckedBytes;
     private int folds;
@@ -250,10 +251,12 @@ public final class OldArchive implements AutoCloseable {
                 onSound.accept(name);
             }
         }
-        if (damage.isPresent() && part.damage().isEmpty()) {
+        hasMetDamage |= damage.isPresent() && part.damage().isEmpty();
+        unchecked.removeFirst();
+        if (hasMetDamage && unchecked.isEmpty()) {
+            hasMetDamage = false;
             mustLoad = true;
         }
-        unchecked.removeFirst();
         suspects.remove(name);
         checked.put(name, damage);
         checkedBytes += part.sizeBytes();

@@ -5,6 +5,7 @@ import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.wire.ClusterRestore.Query;
 import dev.stator.core.wire.ClusterRestore.Reading;
 import dev.stator.model.table.OldEpoch;
+import dev.stator.storage.archive.layer.Layer;
 import dev.stator.storage.archive.objects.WrongKeyException;
 import dev.stator.storage.archive.read.NotRestorableException;
 import java.io.IOException;
@@ -144,7 +145,12 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         Optional<EpochCheck> check = checks.resultOf(old);
         if (!check.equals(open.check)) {
             open.check = check;
-            if (open.archive.view().filter(view -> !view.damage().isEmpty()).isPresent()) {
+            if (open.archive
+                    .view()
+                    .filter(view ->
+                            !view.damage().isEmpty()
+                                    || view.manifest().layers().stream().anyMatch(Layer::isDamaged))
+                    .isPresent()) {
                 open.isOutdated = true;
                 wake.run();
             }

@@ -337,7 +337,9 @@ class ArchiveModelTest {
                             key,
                             archive.nowMicros - random.nextLong(20 * SECOND),
                             Bytes.wrap(new byte[] {2}));
-            quiet();
+            if (!quiet().manifest().hasFolded(TestArchive.node(node), archive.uploads.get(node))) {
+                return; // The archivist waits for a bad object of this node.
+            }
             archive.upload(
                     node,
                     new ArchiveRecord.Entry(group.id, table.id, group.lsn(), List.of(wrong)),
@@ -471,6 +473,9 @@ class ArchiveModelTest {
         private void heal() throws IOException {
             archive.store.failureRate = 0;
             archive.pins.clear();
+            // The archivist would wait for each of these for longer than the rounds below take.
+            originals.keySet().removeIf(name -> !name.contains("/logs/"));
+            originals.forEach(archive.store::replace);
             List<ModelTable> named = tables.stream().filter(this::isNamed).toList();
             named.forEach(this::name);
             for (int round = 0;

@@ -347,7 +347,7 @@ class ArchivistTest {
         store.isUnreadable = archive.upload(0, log.put(1, "b"))::equals;
         uploadAndFold(2, "c");
 
-        assertThat(drainFor(8).wantedBases()).containsExactly(log.group);
+        assertThat(drainFor(70).wantedBases()).containsExactly(log.group);
         assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
     }
 

@@ -289,4 +289,55 @@ class DamageTest {
         archive.drainAfter(60 * SECOND);
         assertThat(parts()).as("the lost object is replaced").hasSize(3);
     }
+
+    @Test
+    void minutesOfWrongAnswersAboutAllLogObjectsLeaveNoHole() throws IOException {
+        log.fill(0, 1, 1);
+        archive.upload(0, log.put(0, "a"), log.mark());
+        long moment = archive.nowMicros;
+        store.isAnsweredWrongly = name -> name.contains("/logs/");
+        store.wrongAnswers = Integer.MAX_VALUE;
+        archive.drain();
+        archive.drainAfter(600 * SECOND);
+        store.wrongAnswers = 0;
+        assertThat(archive.drainAfter(SECOND).findings()).isEmpty();
+        assertThat(log.textsAt(moment)).containsExactly("a");
+    }
+
+    @Test
+    void aLaterBaseDoesNotStandInForAFrozenPin() {
+        ArchiveRecord.Entry first = log.put(1, "a");
+        archive.upload(0, first, log.mark());
+        archive.drain();
+        String name = parts().getFirst();
+        archive.nowMicros += DAY / 4;
+        archive.upload(0, log.mark());
+        Pin pin = new Pin(log.table, archive.nowMicros);
+        archive.pins.add(pin);
+        archive.drain();
+        archive.nowMicros -= DAY / 4;
+        archive.upload(0, log.mark());
+        ArchiveRecord.Entry later = log.put(2, "later");
+        archive.upload(0, later, log.mark());
+        archive.drain();
+        store.objects.delete(name);
+        check();
+        archive.nowMicros += DAY / 3;
+        archive.upload(0, log.base(first, later));
+        assertThat(archive.drain().moments().lostPins()).containsOnlyKeys(pin);
+        assertThatThrownBy(() -> restore(pin)).hasMessageContaining(name);
+    }
+
+    @Test
+    void moreDamageInALayerTakesNoBackupOfALaterBase() throws IOException {
+        Pin early = backUp(log, 100, 1_000);
+        List<String> old = parts();
+        remove(old.getFirst());
+        check();
+        archive.upload(0, log.base(log.put(1, "a")));
+        Pin late = backUp(log, 1, 1);
+        remove(old.getLast());
+        assertThat(check().moments().lostPins()).containsOnlyKeys(early);
+        assertThat(restore(late)).hasSize(2);
+    }
 }
