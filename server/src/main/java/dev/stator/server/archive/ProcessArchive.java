@@ -1,5 +1,6 @@
 package dev.stator.server.archive;
 
+import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.DataLocation;
@@ -56,7 +57,7 @@ public final class ProcessArchive {
             long sizeBytesMax) {
         this.settings = settings;
         this.location = location;
-        this.seal = settings.readKeys();
+        this.seal = ArchiveKeyFile.sealOf(settings);
         this.probe = store instanceof StoreProbe own ? own : _ -> List.of();
         this.store = new CountingObjectStore(store);
         this.embedded = embedded;

@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import dev.stator.model.table.OldEpoch;
 import dev.stator.server.archive.OldPlaces;
+import dev.stator.server.config.ArchiveKeyFile;
 import dev.stator.server.config.ArchiveLocation;
 import dev.stator.server.config.ArchiveSettings;
 import dev.stator.server.config.ConfigException;
@@ -98,7 +99,7 @@ final class ArchiveChoice {
                                 Optional.empty(),
                                 access.given())
                         .checked();
-        Place.Opener places = new OldPlaces(settings, settings.readKeys());
+        Place.Opener places = new OldPlaces(settings, ArchiveKeyFile.sealOf(settings));
         Place opened = places.open(name);
         OldEpoch old = opened.find(Optional.ofNullable(cluster.getValue()), chosenEpoch(), "");
         List<Path> directories =

@@ -19,6 +19,10 @@ public final class ArchiveKeyFile {
 
     private ArchiveKeyFile() {}
 
+    public static BlockSeal sealOf(ArchiveSettings settings) {
+        return settings.keyFile().map(ArchiveKeyFile::read).orElse(BlockSeal.PLAIN);
+    }
+
     /** Returns a seal with the keys in their order, at least one. No error quotes the file. */
     public static BlockSeal read(Path file) {
         List<String> lines =

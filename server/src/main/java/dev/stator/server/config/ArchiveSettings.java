@@ -1,6 +1,5 @@
 package dev.stator.server.config;
 
-import dev.stator.storage.archive.objects.BlockSeal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -71,10 +70,6 @@ public record ArchiveSettings(
                     "the other settings of the archive need the key archive (--archive)");
         }
         return checked();
-    }
-
-    public BlockSeal readKeys() {
-        return keyFile.map(ArchiveKeyFile::read).orElse(BlockSeal.PLAIN);
     }
 
     public static URI endpoint(String text) {
