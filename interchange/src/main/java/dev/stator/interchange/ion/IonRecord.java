@@ -39,7 +39,7 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
     /** The levels of an item, and those around it. */
     private static final int NESTING_MAX = ValueRules.MAX_LEVELS + 4;
 
-    /** Each value takes at least a byte of the 400 KB of an item. */
+    /** Each value, and each character of a name, takes at least a byte of the 400 KB of an item. */
     private static final int VALUES_MAX = 410_000;
 
     /**
@@ -158,6 +158,7 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
     private static final class Values {
         private final IonReader reader;
         private int count;
+        private int nameChars;
 
         Values(IonReader reader) {
             this.reader = reader;
@@ -166,7 +167,8 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
         /** Reads the value at which the reader stands. */
         AttributeValue value() {
             count++;
-            if (count > VALUES_MAX) {
+            // An incremental record has two images and their keys.
+            if (count > VALUES_MAX || nameChars > 3 * VALUES_MAX) {
                 throw tooLarge();
             }
             checkDepth(reader);
@@ -204,6 +206,7 @@ record IonRecord(Place place, byte[] text, byte[] symbols) implements ItemRecord
             reader.stepIn();
             while (reader.next() != null) {
                 String name = wellFormed(reader.getFieldName());
+                nameChars += name.length(); // A short symbol may stand for a long name.
                 if (!entries.put(name, value())) {
                     throw ApiException.validation(
                             "\"" + Shown.text(name) + "\" comes twice in one struct");

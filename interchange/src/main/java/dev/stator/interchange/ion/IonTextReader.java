@@ -110,7 +110,7 @@ public final class IonTextReader implements RecordReader {
             return 1;
         }
         if (startsWith("//", 0)) {
-            return Math.max(0, window.measure(each -> each != '\n'));
+            return Math.max(0, window.measure(each -> each != '\n' && each != '\r'));
         }
         if (startsWith("/*", 0)) {
             int at = 2;
@@ -179,7 +179,7 @@ public final class IonTextReader implements RecordReader {
                                 (c == quote || c == '\n') && !isEscaped ? State.VALUES : state;
                         case LONG_STRING -> isTriple() ? State.VALUES : state;
                         case BLOB -> c == '}' ? values(c) : state;
-                        case LINE_COMMENT -> c == '\n' ? State.VALUES : state;
+                        case LINE_COMMENT -> c == '\n' || c == '\r' ? State.VALUES : state;
                         case BLOCK_COMMENT -> c == '/' && previous == '*' ? State.VALUES : state;
                         case CLOSED -> state;
                     };
