@@ -16,14 +16,16 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored bytes of an object. Ranges are fetched ahead of the reader, so a failed call never
  * passes through a decompressor or a parser, and can be repeated.
  *
  * <p>Where the object's version is its MD5, the bytes are checked against it. An object of up to
- * {@link #AHEAD_BYTES} is checked before any of it is used. A run that resumes also checks that the
- * earlier one has read the same bytes.
+ * {@link #AHEAD_BYTES} is checked before any of it is used. Without an MD5, a range counts when two
+ * reads in a row agree. A run that resumes also checks that the earlier one has read the same
+ * bytes.
  */
 final class ObjectBytes extends InputStream {
     /**
@@ -52,13 +54,21 @@ final class ObjectBytes extends InputStream {
     private long readBytes;
     private int mismatches;
 
-    /** Whether the whole object is fetched, and may differ from its MD5. */
-    private boolean isInDoubt;
+    private byte @Nullable [] unconfirmed;
+
+    /** Is empty if the object's version is not its MD5. */
+    private String md5;
+
+    /** Whether to ask the bucket next if the version only looks like an MD5. */
+    private boolean mayBeOpaque;
 
     ObjectBytes(Bucket bucket, Bucket.Listed object, Position from) {
         this.from = from;
         this.bucket = bucket;
         this.object = object;
+        Matcher tag = MD5.matcher(object.version());
+        md5 = tag.matches() ? tag.group(1) : "";
+        mayBeOpaque = !md5.isEmpty() && object.sizeBytes() > AHEAD_BYTES;
         try {
             this.digest = MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
@@ -81,54 +91,71 @@ final class ObjectBytes extends InputStream {
 
     /** Returns whether {@link #fetch} must succeed before the next record is read. */
     boolean needsFetch() {
-        return isInDoubt || (fetchedBytes < object.sizeBytes() && available() < AHEAD_BYTES);
+        return fetchedBytes < object.sizeBytes() && available() < AHEAD_BYTES;
     }
 
+    /** Makes one call to the bucket. */
     void fetch() throws IOException {
-        if (!isInDoubt) {
-            byte[] range =
-                    bucket.read(
-                            object,
-                            fetchedBytes,
-                            (int) Math.min(RANGE_BYTES, object.sizeBytes() - fetchedBytes));
-            ranges.add(ByteBuffer.wrap(range));
-            beforeCheckpoint.update(
-                    range, 0, Math.clamp(from.bytesRead() - fetchedBytes, 0, range.length));
-            fetchedBytes += range.length;
-            Matcher md5 = MD5.matcher(object.version());
-            if (md5.matches()) {
-                digest.update(range);
-                isInDoubt =
-                        fetchedBytes == object.sizeBytes()
-                                && !Arrays.equals(
-                                        digest.digest(), HexFormat.of().parseHex(md5.group(1)));
-            }
+        if (mayBeOpaque) {
+            md5 = bucket.hasOpaqueVersion(object) ? "" : md5;
+            mayBeOpaque = false;
+            return;
         }
-        boolean differs = isInDoubt && !bucket.hasOpaqueVersion(object);
-        isInDoubt = false;
-        if (differs) {
-            String reason =
-                    "The bytes of the object '"
-                            + Shown.text(object.key())
-                            + "' do not match the MD5 in its ETag";
-            mismatches++;
-            if (readBytes > 0 || mismatches == MISMATCHES_MAX) {
-                throw new BucketException(TransferFailure.BUCKET_ERROR, reason);
+        byte[] range =
+                bucket.read(
+                        object,
+                        fetchedBytes,
+                        (int) Math.min(RANGE_BYTES, object.sizeBytes() - fetchedBytes));
+        if (md5.isEmpty() && !isConfirmed(range)) {
+            return;
+        }
+        ranges.add(ByteBuffer.wrap(range));
+        beforeCheckpoint.update(
+                range, 0, Math.clamp(from.bytesRead() - fetchedBytes, 0, range.length));
+        fetchedBytes += range.length;
+        if (!md5.isEmpty()) {
+            digest.update(range);
+            if (fetchedBytes == object.sizeBytes()
+                    && !md5.equalsIgnoreCase(HexFormat.of().formatHex(digest.digest()))) {
+                beginAgain();
             }
-            ranges.clear();
-            beforeCheckpoint.reset();
-            fetchedBytes = 0;
-            throw new IOException(reason);
         }
         if (!needsFetch()
                 && fetchedBytes >= from.bytesRead()
                 && from.version().contains(CHECKSUM)
                 && !from.version().endsWith(CHECKSUM + beforeCheckpoint.getValue())) {
-            throw new BucketException(
-                    TransferFailure.BUCKET_ERROR,
-                    "Two reads of the object '"
-                            + Shown.text(object.key())
-                            + "' gave different bytes");
+            throw new BucketException(TransferFailure.BUCKET_ERROR, readsDiffer());
+        }
+    }
+
+    private String readsDiffer() {
+        return "Two reads of the object '" + Shown.text(object.key()) + "' gave different bytes";
+    }
+
+    private boolean isConfirmed(byte[] range) throws IOException {
+        byte[] before = unconfirmed;
+        unconfirmed = Arrays.equals(before, range) ? null : range;
+        if (before != null && unconfirmed != null) {
+            throw new IOException(readsDiffer());
+        }
+        return unconfirmed == null;
+    }
+
+    private void beginAgain() throws IOException {
+        String reason =
+                "The bytes of the object '"
+                        + Shown.text(object.key())
+                        + "' do not match the MD5 in its ETag";
+        mismatches++;
+        if (readBytes > 0 || mismatches == MISMATCHES_MAX) {
+            throw new BucketException(TransferFailure.BUCKET_ERROR, reason);
+        }
+        ranges.clear();
+        beforeCheckpoint.reset();
+        fetchedBytes = 0;
+        mayBeOpaque = mismatches == 1;
+        if (!mayBeOpaque) {
+            throw new IOException(reason);
         }
     }
 

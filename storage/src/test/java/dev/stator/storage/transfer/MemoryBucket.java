@@ -27,6 +27,9 @@ final class MemoryBucket implements Bucket {
     boolean isEncrypted;
     int reads;
 
+    /** What follows the digits in the ETag of an object that was uploaded in parts. */
+    String parts = "";
+
     /** Whether every third list is empty. */
     boolean emptiesLists;
 
@@ -55,7 +58,7 @@ final class MemoryBucket implements Bucket {
     @Override
     public Optional<Listed> find(String key) {
         return Optional.ofNullable(objects.get(key))
-                .map(bytes -> new Listed(key, bytes.length, versionOf(bytes)));
+                .map(bytes -> new Listed(key, bytes.length, versionOf(bytes) + parts));
     }
 
     @Override

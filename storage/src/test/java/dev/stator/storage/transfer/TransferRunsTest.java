@@ -569,4 +569,41 @@ class TransferRunsTest {
         assertThat(loaded)
                 .containsExactly(item(1, digits), item(2, "x"), item(3, "x"), item(4, "x"));
     }
+
+    @ParameterizedTest
+    @CsvSource({"true,2", "true,9", "false,2", "false,9"})
+    void aWrongAnswerAboutAnObjectWithoutMd5IsReadAgain(boolean isEncrypted, int ranges) {
+        bucket.isEncrypted = isEncrypted;
+        bucket.parts = isEncrypted ? "" : "-2";
+        bucket.fault =
+                (read, answer) -> {
+                    if (read % 5 == 2) {
+                        answer[line(1).indexOf('x')] ^= 1;
+                    }
+                };
+
+        imported(Format.DYNAMODB_JSON, Compression.NONE, ranges(ranges));
+
+        assertThat(loaded).hasSize(ranges).containsOnly(item(1, "x"));
+    }
+
+    @Test
+    void aCarriageReturnEndsACommentOfIon() {
+        imported(
+                Format.ION,
+                Compression.NONE,
+                "// a\r{pk:1, // b\rv:\"x\"} // c\r{pk:2,v:\"x\"}".getBytes(UTF_8));
+
+        assertThat(loaded).containsExactly(item(1, "x"), item(2, "x"));
+    }
+
+    @Test
+    void aLongSymbolCountsEachTimeThatItIsUsed() {
+        String text =
+                "$ion_symbol_table::{symbols:[\"%s\"]} {pk:1,v:[%s]}"
+                        .formatted("x".repeat(60_000), "{$10:1},".repeat(30));
+
+        assertThat(imported(Format.ION, Compression.NONE, text.getBytes(UTF_8)).firstError())
+                .contains("more than an item of 400 KB can hold");
+    }
 }
