@@ -177,8 +177,21 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         }
     }
 
+    /** A list has no checksum, so it is read twice. Where the two differ, a third one holds. */
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
+        try {
+            List<Listed> first = listOnce(prefix, after, limit);
+            if (first.equals(listOnce(prefix, after, limit))) {
+                return first;
+            }
+        } catch (MissingPlaceException _) {
+            // That answer needs a second one too.
+        }
+        return listOnce(prefix, after, limit);
+    }
+
+    private List<Listed> listOnce(String prefix, String after, int limit) throws IOException {
         ObjectNames.checkList(prefix, limit);
         if (!after.startsWith(prefix) && after.compareTo(prefix) > 0) {
             return List.of();

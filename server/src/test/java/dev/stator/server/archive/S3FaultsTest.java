@@ -363,4 +363,14 @@ class S3FaultsTest {
             }
         }
     }
+
+    @Test
+    void oneWrongListHidesNoObject() throws IOException {
+        String empty = "<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>";
+        for (Answer wrong :
+                List.of(new Answer(200, Map.of(), empty), Answer.error(404, "NoSuchBucket"))) {
+            mock.next.add(wrong);
+            assertThat(store.list("", "", 5)).containsExactly(new ObjectStore.Listed("a", 10));
+        }
+    }
 }
