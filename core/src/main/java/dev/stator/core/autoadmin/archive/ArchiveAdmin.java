@@ -153,6 +153,9 @@ public final class ArchiveAdmin {
 
     /** Returns the moments that windows have lost in any epoch, unless that was accepted. */
     public List<Loss> lostWindows() {
+        if (isAvailable() && status().isEmpty()) {
+            return context.records().epoch().lost();
+        }
         return control.stream()
                 .flatMap(present ->
                         Stream.concat(present.others().losses(), present.losses().stream()))

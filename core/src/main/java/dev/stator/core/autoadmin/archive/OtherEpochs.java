@@ -183,13 +183,17 @@ final class OtherEpochs {
             return;
         }
         Seen seen = progress(status).orElse(record.seen());
-        if (!seen.equals(record.seen()) || !checked().equals(record.earlier())) {
+        List<Loss> lost = Stream.concat(losses(), status.moments().losses().stream()).toList();
+        if (!seen.equals(record.seen())
+                || !record.withLost(lost).equals(record)
+                || !checked().equals(record.earlier())) {
             isNoting = true;
             claim.note(
                     before ->
-                            before.with(
-                                    before.epoch() == status.epoch() ? seen : before.seen(),
-                                    checked()),
+                            before.withLost(lost)
+                                    .with(
+                                            before.epoch() == status.epoch() ? seen : before.seen(),
+                                            checked()),
                     () -> {
                         isNoting = false;
                         tellMistakes(history);

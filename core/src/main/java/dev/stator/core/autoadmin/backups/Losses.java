@@ -106,7 +106,7 @@ final class Losses {
         return areRecorded() && !backup.isCreating() && judged(backup).isLost() != backup.isLost();
     }
 
-    /** Returns whether all lost windows are known. Those of earlier epochs are on record. */
+    /** Returns whether all lost windows are known. Otherwise the first ones are on record. */
     private boolean isComplete() {
         return archive.status().isPresent() || archive.knowsAllLosses();
     }

@@ -1,6 +1,7 @@
 package dev.stator.core.autoadmin.records;
 
 import dev.stator.core.autoadmin.records.EarlierEpoch.Seen;
+import dev.stator.core.wire.ArchivedMoments.Loss;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Bytes;
@@ -8,8 +9,11 @@ import dev.stator.model.Item;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.TableId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +24,8 @@ import java.util.stream.Stream;
  * @param hasManifest whether the epoch is known to have one, so that its absence is a loss
  * @param tokens those of the last tenures in this epoch, the latest last
  * @param earlier the oldest first. It and {@code seen} are recorded from feature level 10 on
+ * @param lost a loss of each of the first tables that have one in any epoch, from level 10 on. They
+ *     are told until a tenure has read the archive
  */
 public record EpochRecord(
         long version,
@@ -29,12 +35,17 @@ public record EpochRecord(
         boolean hasManifest,
         List<Long> tokens,
         Seen seen,
-        List<EarlierEpoch> earlier) {
+        List<EarlierEpoch> earlier,
+        List<Loss> lost) {
     /** After so many tenures in a row without a manifest, the next one begins a new epoch. */
     static final int TOKENS_MAX = 512;
 
+    // These bounds keep the record within one item.
+    private static final int LOST_MAX = 200;
+    private static final int CAUSE_LENGTH_MAX = 200;
+
     public static final EpochRecord NONE =
-            new EpochRecord(0, 0, 0, "", false, List.of(), Seen.NEVER, List.of());
+            new EpochRecord(0, 0, 0, "", false, List.of(), Seen.NEVER, List.of(), List.of());
 
     private static final AttributeValue.S KIND = new AttributeValue.S("archive");
     private static final AttributeValue.S NAME = new AttributeValue.S("epoch");
@@ -71,30 +82,64 @@ public record EpochRecord(
                         tokens.subList(Math.max(0, tokens.size() + 1 - TOKENS_MAX), tokens.size()));
         known.add(token);
         return new EpochRecord(
-                version + 1, epoch, sinceMillis, cause, hasManifest, known, seen, earlier);
+                version + 1, epoch, sinceMillis, cause, hasManifest, known, seen, earlier, lost);
     }
 
     /** Returns the next version, with a new epoch that is named after its first token. */
     public EpochRecord begunBy(long token, long nowMillis, String why) {
         return new EpochRecord(
-                version + 1, token, nowMillis, why, false, List.of(token), Seen.NEVER, earlier);
+                version + 1,
+                token,
+                nowMillis,
+                why,
+                false,
+                List.of(token),
+                Seen.NEVER,
+                earlier,
+                lost);
     }
 
     /** Returns the next version, which knows of a manifest. */
     public EpochRecord withManifest() {
-        return new EpochRecord(version + 1, epoch, sinceMillis, cause, true, tokens, seen, earlier);
+        return new EpochRecord(
+                version + 1, epoch, sinceMillis, cause, true, tokens, seen, earlier, lost);
     }
 
     /** Returns the same version with another history. */
     public EpochRecord with(Seen next, List<EarlierEpoch> before) {
         return new EpochRecord(
-                version, epoch, sinceMillis, cause, hasManifest, tokens, next, before);
+                version, epoch, sinceMillis, cause, hasManifest, tokens, next, before, lost);
+    }
+
+    /**
+     * Returns the same version with these tables' losses. Of a table, the first recorded one stays.
+     */
+    public EpochRecord withLost(List<Loss> losses) {
+        Map<TableId, Loss> first = new TreeMap<>();
+        losses.forEach(loss -> first.putIfAbsent(loss.table(), loss));
+        lost.forEach(loss -> first.replace(loss.table(), loss));
+        List<Loss> kept = first.values().stream().limit(LOST_MAX).toList();
+        return new EpochRecord(
+                version, epoch, sinceMillis, cause, hasManifest, tokens, seen, earlier, kept);
+    }
+
+    private static void write(Loss loss, BinaryWriter out) {
+        out.writeVarint(loss.table().value());
+        out.writeFixed64(loss.fromMicros());
+        out.writeFixed64(loss.toMicros());
+        out.writeString(
+                loss.cause().substring(0, Math.min(loss.cause().length(), CAUSE_LENGTH_MAX)));
+    }
+
+    private static Loss readLoss(BinaryReader in) {
+        return new Loss(
+                new TableId(in.readVarint()), in.readFixed64(), in.readFixed64(), in.readString());
     }
 
     /** Returns the next version. */
     public EpochRecord next() {
         return new EpochRecord(
-                version + 1, epoch, sinceMillis, cause, hasManifest, tokens, seen, earlier);
+                version + 1, epoch, sinceMillis, cause, hasManifest, tokens, seen, earlier, lost);
     }
 
     private Item encode(String writeId) {
@@ -114,6 +159,8 @@ public record EpochRecord(
             seen.write(out);
             out.writeVarint(earlier.size());
             earlier.forEach(each -> each.write(out));
+            out.writeVarint(lost.size());
+            lost.forEach(each -> write(each, out));
             item.put(HISTORY, new AttributeValue.B(out.toBytes()));
         }
         item.put(SystemItems.RECORD_VERSION, SystemItems.number(version));
@@ -124,10 +171,12 @@ public record EpochRecord(
     public static EpochRecord decode(Item item) {
         Seen seen = Seen.NEVER;
         List<EarlierEpoch> earlier = List.of();
+        List<Loss> lost = List.of();
         if (item.get(HISTORY) instanceof AttributeValue.B(Bytes bytes)) {
             BinaryReader in = new BinaryReader(bytes);
             seen = Seen.read(in);
             earlier = Stream.generate(() -> EarlierEpoch.read(in)).limit(in.readCount(1)).toList();
+            lost = Stream.generate(() -> readLoss(in)).limit(in.readCount(1)).toList();
             in.expectEnd();
         }
         return new EpochRecord(
@@ -140,6 +189,7 @@ public record EpochRecord(
                         .map(token -> SystemItems.number(TOKENS, token))
                         .toList(),
                 seen,
-                earlier);
+                earlier,
+                lost);
     }
 }

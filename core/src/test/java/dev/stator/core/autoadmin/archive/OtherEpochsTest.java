@@ -223,4 +223,21 @@ class OtherEpochsTest implements OldArchivePort {
         assertThat(ordered).hasSize(EpochClaim.EARLIER_MAX);
         assertThat(ordered.getFirst().id().epoch()).isEqualTo(first);
     }
+
+    @Test
+    void aLossIsToldWhileTheNextTenureCannotReadTheArchive() {
+        long first = begin();
+        moveTo("other", 0);
+        tell(first, new EpochCheck.Missing("the folder is gone"));
+        store.state = ArchiveStatus.State.OPENING;
+        succeed();
+        assertThat(losses().toString()).contains("the folder is gone");
+
+        store.state = ArchiveStatus.State.OPEN;
+        find(first, true, new Uploaded(RUN, 5));
+        assertThat(losses().losses()).isEmpty();
+        store.state = ArchiveStatus.State.OPENING;
+        succeed();
+        assertThat(losses().losses()).isEmpty();
+    }
 }
