@@ -158,6 +158,15 @@ class BackupAdminTest {
     }
 
     @Test
+    void aBackupGivesUpTheMomentOfAClockThatWasAhead() {
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
+        Backup backup = create();
+        reach(source, 0);
+        world.wallAheadMillis = 0;
+        assertThat(momentOf(complete(backup))).isLessThan(world.wallMillis() * MICROS);
+    }
+
+    @Test
     void aBackupWaitsForADemandAfterItsCallAndTakesTheHighestTimestamp() {
         create();
         reach(source, 0);

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -307,6 +308,20 @@ class RestoreJobTest {
                             assertThat(recovery.periodDays()).isPositive();
                             assertThat(recovery.latestMillis()).isEqualTo(enabledMillis);
                         });
+    }
+
+    @Test
+    void aWindowThatIsAheadOfTheClockGivesNoMoment() {
+        settleUpTo(world.wallMillis() + 3_600_000);
+        world.run(1_000);
+        assertThat(refused(restore(TARGET, world.wallMillis())).message())
+                .contains("a wall clock was ahead");
+    }
+
+    @Test
+    void aJumpAheadLeavesTheEarliestMoment() {
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
+        begin();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.stator.storage.archive.fold;
 
-import dev.stator.core.format.Dating;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveReport.Contradiction;
@@ -105,8 +104,8 @@ final class Draft {
      * Returns whether the wall clock has lately gone back below a time that it had reached
      * steadily.
      */
-    boolean mayBeBehind() {
-        return !isLast() && retention.micros() - nowMicros > Dating.TOLERANCE_MICROS;
+    boolean mayBeBehind(long byMicros) {
+        return !isLast() && retention.micros() - nowMicros > byMicros;
     }
 
     /** Returns the time from which something that ends now is kept, also if the clock is behind. */

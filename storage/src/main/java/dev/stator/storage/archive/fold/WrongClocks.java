@@ -256,12 +256,20 @@ final class WrongClocks {
      * must go on where the log was before a jump, or agree with this one.
      */
     private boolean wasAhead(DraftChain chain, long micros, long clockMicros) {
-        return chain.clock().wasSilentAt(clockMicros)
+        // The silence may have been a pause, so this clock must not side with the later time.
+        boolean isConfirmed =
+                draft.mayBeBehind(SHORT_JUMP_MICROS)
+                        || (!draft.isLast()
+                                && isFresh(micros)
+                                && !isFresh(clockMicros)
+                                && !isAhead(micros));
+        return (chain.clock().wasSilentAt(clockMicros) && !isConfirmed)
                 || (isAhead(micros) && (draft.isLast() || isFresh(clockMicros)));
     }
 
     private boolean isAhead(long micros) {
-        return micros > draft.nowMicros() + TOLERANCE_MICROS && !draft.mayBeBehind();
+        return micros > draft.nowMicros() + TOLERANCE_MICROS
+                && !draft.mayBeBehind(TOLERANCE_MICROS);
     }
 
     private boolean isFresh(long micros) {

@@ -482,10 +482,10 @@ class ArchivistTest {
     @Test
     void marksOfClocksThatWereAheadAreTakenBack() throws IOException {
         long first = uploadAndFold(1, "a");
-        archive.nowMicros += DAY / 2;
+        archive.jump(DAY / 2);
         archive.upload(0, log.mark());
         archive.drain();
-        archive.nowMicros = first;
+        archive.jump(-DAY / 2);
 
         long second = uploadAndFold(1, "b");
 
@@ -499,7 +499,8 @@ class ArchivistTest {
         archive.nowMicros += 100 * DAY;
         archive.upload(0, log.mark());
         archive.drain();
-        archive.nowMicros = first;
+        archive.jump(-100 * DAY);
+        archive.drainAfter(RetentionClock.BEHIND_MICROS_MAX);
         ArchiveRecord.Entry entry = log.put(1, "b");
         archive.upload(0, entry, log.mark());
 

@@ -91,11 +91,11 @@ class PinnedMomentsTest {
     void writesAfterTheClocksWentBackChangeNoPin() throws IOException {
         archive.upload(0, log.put(1, "a"), log.mark());
         archive.drain();
-        archive.nowMicros += DAY / 2;
+        archive.jump(DAY / 2);
         archive.upload(0, log.put(2, "b"), log.mark());
         Pin pin = pinNow();
 
-        archive.nowMicros -= DAY / 2;
+        archive.jump(-DAY / 2);
         archive.upload(0, log.mark(), log.put(1, "later"), log.put(3, "new"), log.mark());
         archive.drain();
 
@@ -111,7 +111,8 @@ class PinnedMomentsTest {
         archive.upload(0, log.mark());
         archive.drain();
 
-        archive.nowMicros -= 30 * DAY;
+        archive.jump(-30 * DAY);
+        archive.drainAfter(RetentionClock.BEHIND_MICROS_MAX);
         archive.upload(0, log.mark());
 
         assertThat(archive.drain().wantedBases()).isEmpty();

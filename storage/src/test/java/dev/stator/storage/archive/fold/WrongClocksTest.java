@@ -193,6 +193,22 @@ class WrongClocksTest {
     }
 
     @Test
+    void aClockThatGoesBackIntoAPauseIsNotBelieved() throws IOException {
+        fold(log.put(1, "a"));
+        archive.nowMicros += DAY / 2;
+        long before = fold(log.put(1, "b"));
+        archive.jump(-HOUR);
+        fold();
+        Mark behind = mark();
+        archive.jump(HOUR);
+        archive.upload(0, behind);
+        fold(log.put(1, "c"));
+
+        assertThat(log.window().gaps()).isEmpty();
+        assertThat(log.textsAt(before)).containsExactly("b");
+    }
+
+    @Test
     void anArchiveThatBeganAheadFollowsTheClockAfterAWhile() throws IOException {
         archive.jump(YEAR);
         long ahead = fold(log.put(1, "a"));
