@@ -45,7 +45,6 @@ final class Incidents {
     /** The archivist takes an object for damaged after five minutes. */
     private static final Duration FAILING = Duration.ofMinutes(6);
 
-    private static final Duration DOUBTED = Duration.ofHours(1);
     private static final List<Duration> CLOCK_ERRORS =
             List.of(
                     Duration.ofMinutes(2),
@@ -329,17 +328,18 @@ final class Incidents {
             times.forEach(millis -> claims.check(new Moment(table, millis)));
         }
         if (error.equals(CLOCK_ERRORS.getFirst().negated())) {
-            releaseDoubtedMoments(times.getFirst() + error.toMillis());
+            Duration doubted = nodes.size() > 1 ? Duration.ofHours(1) : Duration.ofMinutes(1);
+            releaseDoubtedMoments(times.getFirst() + error.minus(doubted).toMillis());
         }
     }
 
     /**
-     * A clock that is set back a little may have been ahead, so the hour before may be refused for
+     * A clock that is set back a little may have been ahead, so the time before may be refused for
      * it.
      */
-    private void releaseDoubtedMoments(long jumpMillis) {
+    private void releaseDoubtedMoments(long fromMillis) {
         site.promises.moments.removeIf(moment ->
-                moment.millis() >= jumpMillis - DOUBTED.toMillis()
+                moment.millis() >= fromMillis
                         && restores.failureOf(moment)
                                 .filter(why -> why.contains("clock was wrong"))
                                 .isPresent());
