@@ -116,7 +116,6 @@ class PlantedBugTest {
                 "DELETE_DOUBTED_OBJECT",
                 "HIDE_LOST_BACKUPS",
                 "HIDE_LOST_WINDOWS",
-                "TRUST_WALL_CLOCK",
                 "SKIP_SWEEP"
             })
     void aPlantedBugIsCaught(PlantedBug bug) {

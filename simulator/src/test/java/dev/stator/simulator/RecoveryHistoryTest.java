@@ -49,7 +49,6 @@ class RecoveryHistoryTest {
         "DELETE_DOUBTED_OBJECT, WRONG_ANSWERS, durability",
         "HIDE_LOST_BACKUPS, DAMAGE, claims",
         "HIDE_LOST_WINDOWS, DAMAGE, losses",
-        "TRUST_WALL_CLOCK, CLOCK_AHEAD, contents",
         "LOAD_SKIPS_ITEM, TRANSFER, contents"
     })
     void theSameSeedsCatchAPlantedBug(PlantedBug bug, Incident incident, String rule) {

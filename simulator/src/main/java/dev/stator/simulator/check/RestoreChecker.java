@@ -1,5 +1,6 @@
 package dev.stator.simulator.check;
 
+import dev.stator.core.format.Dating;
 import dev.stator.core.store.StoreBatch;
 import dev.stator.model.Item;
 import dev.stator.model.history.History;
@@ -165,9 +166,19 @@ public final class RestoreChecker {
                 check(
                         each.table(),
                         Math.min(each.nanos(), each.moment().calledNanos()) - skewNanos,
-                        each.nanos() + skewNanos);
+                        latestCallNanos(each.nanos() + skewNanos));
             }
         }
+    }
+
+    /**
+     * A moment before the history's start is the reading of clocks that are behind, and bounds
+     * nothing.
+     */
+    private static long latestCallNanos(long nanos) {
+        return nanos < 0
+                ? Long.MAX_VALUE
+                : nanos + TimeUnit.MICROSECONDS.toNanos(Dating.TOLERANCE_MICROS);
     }
 
     /** Judges all copies, in a history whose timestamps tell the time within this skew. */

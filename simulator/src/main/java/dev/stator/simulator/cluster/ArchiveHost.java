@@ -7,7 +7,6 @@ import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** What the threads that use the archive need of their run of a node. */
@@ -32,11 +31,4 @@ interface ArchiveHost extends ProcessTime {
 
     /** Has the node's router write rows of a restore. */
     void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then);
-
-    /** Returns the monotonic clock, against which jumps of the wall clock show. */
-    default long elapsedNanos() {
-        return bug() == PlantedBug.TRUST_WALL_CLOCK
-                ? TimeUnit.MILLISECONDS.toNanos(wallClockMillis())
-                : clockNanos();
-    }
 }

@@ -114,7 +114,7 @@ final class SpoolProcess {
 
             @Override
             public long monotonicMicros() {
-                return TimeUnit.NANOSECONDS.toMicros(process.elapsedNanos());
+                return TimeUnit.NANOSECONDS.toMicros(process.clockNanos());
             }
 
             @Override

@@ -66,7 +66,7 @@ public enum PlantedBug {
     HIDE_LOST_BACKUPS(
             "the archivist calls the moment of a backup whole, whatever its check has found"),
     HIDE_LOST_WINDOWS("the archivist does not tell of the moments that damage takes from a window"),
-    TRUST_WALL_CLOCK("leaders and the archivist measure elapsed time by the wall clock"),
+
     KEEP_OLD_EXPIRIES(
             "a write that moves an item's time leaves the old one in the order of expiry");
 

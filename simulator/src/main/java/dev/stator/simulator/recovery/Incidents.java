@@ -323,6 +323,7 @@ final class Incidents {
         times.add(api.nowMillis());
         api.pass(Duration.ofSeconds(random.nextInt(5)));
         restores.failureOf(new Moment(site.any(site.promises.tables), site.any(times)));
+        claims.checkObjects();
         site.awaitWindows();
         for (Table table : site.promises.tables) {
             times.forEach(millis -> claims.check(new Moment(table, millis)));
