@@ -4,6 +4,8 @@ import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobWorker.Report;
 import dev.stator.core.jobs.JobWorker.State;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class AssignedJob {
     private volatile JobOrder order;
     private volatile Report report;
     private volatile @Nullable Step step;
+    private volatile @Nullable Thread thread;
     private volatile boolean isWoken;
     private @Nullable JobRun run;
     private boolean hasFailed;
@@ -64,13 +67,30 @@ final class AssignedJob {
     Report report() {
         Step present = step;
         Report last = report;
-        return present != null
-                        && present.callsStore()
-                        && last.state() == State.RUNNING
-                        && nowNanos() - present.beganNanos() >= SILENT_NANOS
+        if (present == null || nowNanos() - present.beganNanos() < SILENT_NANOS) {
+            return last;
+        }
+        if (isComputing()) {
+            return last.state() == State.WAITING
+                    ? new Report(last.id(), State.RUNNING, last.progress(), "")
+                    : last;
+        }
+        return present.callsStore() && last.state() == State.RUNNING
                 ? new Report(
                         last.id(), State.WAITING, last.progress(), "its store has not answered yet")
                 : last;
+    }
+
+    /**
+     * Tells a step that may exhaust the heap from one that blocks in a socket, a file or a lock.
+     */
+    private boolean isComputing() {
+        Thread present = thread;
+        ThreadInfo info =
+                present == null
+                        ? null
+                        : ManagementFactory.getThreadMXBean().getThreadInfo(present.threadId());
+        return info != null && info.getThreadState() == Thread.State.RUNNABLE && !info.isInNative();
     }
 
     boolean isOfKindOf(AssignedJob other) {
@@ -110,7 +130,9 @@ final class AssignedJob {
         isWoken = false;
         step = new Step(nowNanos(), run == null || run.callsStore());
         return () -> {
+            thread = Thread.currentThread();
             attempt(isTurnOver);
+            thread = null;
             boolean isStuck = nowNanos() - workedNanos >= STUCK_NANOS;
             if (report.state() == State.DONE
                     || report.state() == State.FAILED

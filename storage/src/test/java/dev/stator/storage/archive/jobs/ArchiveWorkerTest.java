@@ -58,7 +58,7 @@ class ArchiveWorkerTest {
                             () -> {}),
                     new ArchiveWorker.Concurrency(step -> this.executor.execute(step), 2));
     private Executor executor = Runnable::run;
-    private boolean overflows;
+    private Runnable onRead = () -> {};
     private long nowNanos;
     private int reads;
 
@@ -80,9 +80,7 @@ class ArchiveWorkerTest {
         Iterator<Map.Entry<PlacementKey, Item>> rest =
                 items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
         return () -> {
-            if (overflows) {
-                throw new StackOverflowError();
-            }
+            onRead.run();
             if (reads++ == failingRead) {
                 throw failure;
             }
@@ -343,12 +341,30 @@ class ArchiveWorkerTest {
 
     @Test
     void aJobRunsOnlyWhileItIsCountedAndAnErrorFailsIt() {
-        overflows = true;
+        onRead =
+                () -> {
+                    throw new StackOverflowError();
+                };
         worker.assign(List.of(order(1, "a", false)));
         settle();
         assertThat(report().state()).isEqualTo(State.RUNNING);
 
         begin();
         assertThat(report().state()).isEqualTo(State.FAILED);
+    }
+
+    @Test
+    void aLongStepThatComputesDoesNotWaitEvenAfterAFailure() {
+        List<State> states = new ArrayList<>();
+        onRead =
+                () -> {
+                    nowNanos += AssignedJob.SILENT_NANOS;
+                    states.add(report().state());
+                };
+        failingRead = 0;
+        begin();
+        finish();
+
+        assertThat(Set.copyOf(states)).containsOnly(State.RUNNING);
     }
 }
