@@ -26,6 +26,7 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
  */
 public final class S3ObjectStore implements ObjectStore, StoreProbe {
     private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int READS_MAX = 3;
 
     /** How often an object is read before it counts as that of another writer. */
     private static final int COMPARISONS = 3;
@@ -102,8 +103,37 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         throw failure;
     }
 
+    private interface Read<T> {
+        T run() throws IOException;
+    }
+
+    /** A command ends at a failed call. Callers confirm damage themselves, and silence is slow. */
+    private static <T> T retry(Read<T> read) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return read.run();
+            } catch (MissingObjectException | DamagedObjectException e) {
+                throw e;
+            } catch (IOException e) {
+                if (attempt == READS_MAX
+                        || (e.getCause() instanceof S3Failure cause && cause.isUnanswered())) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     @Override
     public byte[] read(String name) throws IOException {
+        return retry(() -> readOnce(name));
+    }
+
+    @Override
+    public byte[] read(String name, long offset, int length) throws IOException {
+        return retry(() -> readOnce(name, offset, length));
+    }
+
+    private byte[] readOnce(String name) throws IOException {
         ObjectNames.check(name);
         try {
             Content content = requests.get(keyOf(name), OBJECT_BYTES_MAX, _ -> {});
@@ -121,8 +151,7 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         }
     }
 
-    @Override
-    public byte[] read(String name, long offset, int length) throws IOException {
+    private byte[] readOnce(String name, long offset, int length) throws IOException {
         ObjectNames.checkRange(name, offset, length);
         try {
             Content content = getRange(name, offset, length);
@@ -180,15 +209,9 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
     /** A list has no checksum, so it is read twice. Where the two differ, a third one holds. */
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
-        try {
-            List<Listed> first = listOnce(prefix, after, limit);
-            if (first.equals(listOnce(prefix, after, limit))) {
-                return first;
-            }
-        } catch (MissingPlaceException _) {
-            // That answer needs a second one too.
-        }
-        return listOnce(prefix, after, limit);
+        Read<List<Listed>> list = () -> listOnce(prefix, after, limit);
+        List<Listed> first = retry(list);
+        return first.equals(retry(list)) ? first : retry(list);
     }
 
     private List<Listed> listOnce(String prefix, String after, int limit) throws IOException {
@@ -293,7 +316,7 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         if (cause.code().isEmpty() && !cause.isCutShort()) {
             outage = new InterruptedIOException(message);
         } else if (cause.status() > 0 && cause.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
-            outage = new AccessDeniedException(null, null, message);
+            outage = new AccessDeniedException(bucket.toString(), null, cause.getMessage());
         } else {
             outage = new IOException(message);
         }

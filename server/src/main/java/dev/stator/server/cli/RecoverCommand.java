@@ -148,9 +148,11 @@ final class RecoverCommand implements Callable<Integer> {
             }
         } catch (WrongKeyException e) {
             return console.fail(ExitCode.USAGE, ArchiveChoice.advice(e)).number();
-        } catch (AccessDeniedException e) {
-            throw new StartException(new StartFailure.NoPermission(Path.of(e.getFile())));
         } catch (IOException e) {
+            // The refusal of a bucket has a reason.
+            if (e instanceof AccessDeniedException denied && denied.getReason() == null) {
+                throw new StartException(new StartFailure.NoPermission(Path.of(denied.getFile())));
+            }
             problem = StartFailures.describe(e);
         } catch (InterruptedException e) {
             problem = "interrupted";

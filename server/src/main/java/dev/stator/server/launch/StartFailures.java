@@ -100,6 +100,7 @@ public final class StartFailures {
      */
     private static String reasonOf(FileSystemException cause) {
         return switch (cause) {
+            case AccessDeniedException denied when denied.getReason() != null -> denied.getReason();
             case NoSuchFileException _ -> "it is not there and cannot be made";
             case FileAlreadyExistsException _ -> cause.getFile() + " is not a directory";
             default -> String.valueOf(cause.getMessage());

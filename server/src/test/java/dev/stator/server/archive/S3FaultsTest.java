@@ -373,4 +373,20 @@ class S3FaultsTest {
             assertThat(store.list("", "", 5)).containsExactly(new ObjectStore.Listed("a", 10));
         }
     }
+
+    @Test
+    void oneErrorOrPageFailsNoReadAndALastingRefusalNamesItsBucket() throws IOException {
+        Answer denied = Answer.error(403, "AccessDenied");
+        for (Answer wrong : List.of(denied, new Answer(200, Map.of(), "soon"))) {
+            mock.next.add(wrong);
+            assertThat(store.read("a")).isEqualTo(BYTES);
+            mock.next.add(wrong);
+            assertThat(store.read("a", 0, 10)).isEqualTo(BYTES);
+        }
+
+        mock.always = denied;
+        assertThatThrownBy(() -> store.read("a"))
+                .hasFieldOrPropertyWithValue("file", "s3://bucket/")
+                .hasMessage("s3://bucket/: AccessDenied");
+    }
 }
