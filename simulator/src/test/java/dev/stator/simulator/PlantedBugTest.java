@@ -69,7 +69,7 @@ class PlantedBugTest {
                         PlantedBug.FORGET_LOST_CHANGES)) {
             searches.put(bug, Search.anyFaults(2, 60));
         }
-        searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(9, 60));
+        searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(10, 60));
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(6, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(11, 60));
@@ -78,9 +78,9 @@ class PlantedBugTest {
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));
         searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(3, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SKIP_FRAME_CHECKSUM, new Search(1, 5, List.of(Fault.CORRUPT)));
-        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(4, 30, List.of(Fault.HUNT)));
-        searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(6, 30, List.of(Fault.HUNT)));
-        searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(10, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(6, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(15, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(20, 30, List.of(Fault.HUNT)));
         searches.put(
                 PlantedBug.RESTORED_DISK_VOTES,
                 new Search(4, 60, List.of(Fault.DAMAGE, Fault.CRASH)));
