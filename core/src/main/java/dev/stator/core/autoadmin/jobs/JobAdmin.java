@@ -9,6 +9,7 @@ import dev.stator.core.autoadmin.records.TaskQueue;
 import dev.stator.core.jobs.JobOrder;
 import dev.stator.core.jobs.JobWorker;
 import dev.stator.core.jobs.JobWorker.Report;
+import dev.stator.core.transfer.TransferFailure;
 import dev.stator.core.wire.AdminMessage.AdminRequest;
 import dev.stator.core.wire.AdminMessage.AdminResponse;
 import dev.stator.core.wire.FeatureLevel;
@@ -249,6 +250,12 @@ public final class JobAdmin {
                 .orElse(job);
     }
 
+    /** Any account can make its bucket fail, which must not have the whole archive read. */
+    private static boolean mayHaveMetDamage(Job job) {
+        return job.state() == Job.State.FAILED
+                && TransferFailure.parse(job.detail()).code().equals(TransferFailure.INTERNAL);
+    }
+
     /** Returns the worker's report of a job for which it still has something to do. */
     private Optional<Report> report(Job job) {
         return kindOf(job).task(job).flatMap(_ -> Optional.ofNullable(reports.get(job.id())));
@@ -297,8 +304,7 @@ public final class JobAdmin {
                                         .filter(job ->
                                                 job.hasEnded() || before.find(job.id()).isEmpty())
                                         .forEach(job -> context.journal().note(JobEvents.of(job)));
-                                if (changes.stream()
-                                        .anyMatch(job -> job.state() == Job.State.FAILED)) {
+                                if (changes.stream().anyMatch(JobAdmin::mayHaveMetDamage)) {
                                     archive.checkObjects();
                                 }
                                 context.next(JobAdmin.this::advance);

@@ -234,6 +234,7 @@ class TransferAdminTest {
         world.run(5_000);
 
         assertThat(outcomeOf(load).failure()).contains(failure);
+        assertThat(node(NODE_A).assignments.getLast().checkDemand()).isZero();
         assertThat(world.store.table(ACCOUNT, TARGET)).isEmpty();
     }
 
