@@ -49,8 +49,15 @@ public record ArchiveAssignment(
      * @param isConfirmed whether auto-admin has held the nodes' reports against {@link
      *     ArchiveStatus.Manifest#folded}. Until then the archivist reads the latest manifest and
      *     tells its status, and writes and deletes nothing
+     * @param retentionMillis the time by which things expired in the epoch before, or zero. A new
+     *     epoch goes on from it
      */
-    public record Claim(long epoch, long token, List<Long> knownTokens, boolean isConfirmed) {
+    public record Claim(
+            long epoch,
+            long token,
+            List<Long> knownTokens,
+            boolean isConfirmed,
+            long retentionMillis) {
         public Claim {
             knownTokens = List.copyOf(knownTokens);
         }

@@ -73,11 +73,11 @@ public final class ArchiveAdmin {
     }
 
     /**
-     * Returns the time by which things expire, which no jump advances; zero while it is unknown.
-     * While nothing is archived, it is the wall clock.
+     * Returns the time by which things expire, which no jump advances; zero while it is unknown. In
+     * a cluster that has never archived, it is the wall clock.
      */
     public long retentionMillis() {
-        if (!isArchived(TableId.NONE)) {
+        if (!isArchived(TableId.NONE) && !context.records().epoch().exists()) {
             return context.wallMillis();
         }
         return TimeUnit.MICROSECONDS.toMillis(
@@ -129,6 +129,13 @@ public final class ArchiveAdmin {
                                 : moment);
     }
 
+    /** Returns the last moment that earlier epochs have of a table, once they are checked. */
+    public Optional<TableMoment> lastEarlierMoment(TableId table) {
+        return control.map(ArchiveControl::others)
+                .filter(others -> others.isComplete() && !others.isReading(0))
+                .flatMap(others -> others.history().last(table));
+    }
+
     private boolean isPresent(TableMoment moment) {
         return moment.old().isEmpty() && moment.epoch() == context.records().epoch().epoch();
     }
@@ -171,14 +178,15 @@ public final class ArchiveAdmin {
                                 && micros <= loss.toMicros())
                 .map(loss -> ": " + loss.cause())
                 .findFirst()
-                .orElse(isInClockGap(table, micros) ? ": " + ArchivedMoments.WRONG_CLOCK : "");
+                .orElse(clockGaps(table).anyMatch(gap -> gap.contains(micros)) ? ": " + ArchivedMoments.WRONG_CLOCK : "");
     }
 
-    private boolean isInClockGap(TableId table, long micros) {
+    /** Returns the moments that the present epoch refuses because of wrong clocks. */
+public Stream<ArchiveStatus.Gap> clockGaps(TableId table) {
         return status().stream()
                 .flatMap(status ->
                         status.moments().clockGaps().getOrDefault(table, List.of()).stream())
-                .anyMatch(gap -> gap.contains(micros));
+                ;
     }
 
     /**

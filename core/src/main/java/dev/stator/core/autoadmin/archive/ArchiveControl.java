@@ -3,7 +3,6 @@ package dev.stator.core.autoadmin.archive;
 import dev.stator.core.autoadmin.context.AdminContext;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.autoadmin.context.EpochCheck;
-import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.wire.ArchiveAssignment;
@@ -172,12 +171,11 @@ final class ArchiveControl {
                                         .isPresent());
     }
 
-    /** Going on from it would make two epochs of one name. */
+    /** Going on from it would make two epochs of one name, and delete the later objects. */
     private boolean isOldCopy(ArchiveStatus status) {
-        EarlierEpoch.Seen seen = epoch.record().seen();
+
         return status.manifest().number() > 0
-                && status.manifest().number() < seen.manifest()
-                && !seen.place().equals(port.places().getFirst());
+                && status.manifest().number() < epoch.record().seen().manifest();
     }
 
     private void leave(String cause, boolean isMissing) {
@@ -361,6 +359,7 @@ final class ArchiveControl {
                 described
                         .map(known -> known.settings().restored())
                         .map(TableSettings.Restored::endedMillis)
+                        .map(context::pastMillis)
                         .orElse(0L);
         return new ArchiveListing.Table(
                 table.id(),

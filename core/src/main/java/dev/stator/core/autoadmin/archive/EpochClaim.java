@@ -134,7 +134,7 @@ final class EpochClaim {
         }
         return next.with(
                 next.tokens().size() == 1 && next.seen().place().isEmpty()
-                        ? new EarlierEpoch.Seen(port.places().getFirst(), 0, 0)
+                        ? new EarlierEpoch.Seen(port.places().getFirst(), 0, 0, 0)
                         : next.seen(),
                 earlier);
     }
@@ -227,6 +227,11 @@ final class EpochClaim {
                         record.epoch(),
                         record.tokens().getLast(),
                         record.tokens(),
-                        phase == Phase.CONFIRMED));
+                        phase == Phase.CONFIRMED,
+                        record.earlier().reversed().stream()
+                                .mapToLong(earlier -> earlier.seen().retentionMillis())
+                                .filter(millis -> millis > 0)
+                                .findFirst()
+                                .orElse(0)));
     }
 }

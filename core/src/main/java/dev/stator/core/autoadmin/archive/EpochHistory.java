@@ -139,6 +139,17 @@ public record EpochHistory(
                 .map(found -> TableMoment.of(found.where(), table, micros));
     }
 
+    /**
+     * Returns the end of the last whole millisecond that an earlier epoch has, as a backup names
+     * it.
+     */
+    Optional<TableMoment> last(TableId table) {
+        return window(table, Optional.empty(), 0)
+                .map(window -> TimeUnit.MICROSECONDS.toMillis(window.latestMicros() + 1))
+                .flatMap(millis -> find(table, TimeUnit.MILLISECONDS.toMicros(millis) - 1))
+                .map(found -> new TableMoment(found.epoch(), table, found.atMicros()));
+    }
+
     /** Adds what earlier epochs have from a moment on to a table's window in the present one. */
     public Optional<Window> window(TableId table, Optional<Window> present, long fromMicros) {
         List<Stretch> all = stretches(table, present, fromMicros);

@@ -247,7 +247,8 @@ final class OtherEpochs {
                 new Seen(
                         places.getFirst(),
                         status.manifest().number(),
-                        Math.min(context.wallMillis(), status.manifest().publishedMillis())));
+                        Math.min(context.wallMillis(), status.manifest().publishedMillis()),
+                        retentionMillis));
     }
 
     private List<EarlierEpoch> checked() {
@@ -272,7 +273,10 @@ final class OtherEpochs {
                                         .max()
                                         .orElse(0));
         return new Seen(
-                found.where().place(), known.manifest(), Math.max(known.untilMillis(), endMillis));
+                found.where().place(),
+                known.manifest(),
+                Math.max(known.untilMillis(), endMillis),
+                known.retentionMillis());
     }
 
     /**

@@ -117,7 +117,9 @@ final class Creation {
         }
         long micros = next.moment().orElseThrow().atMicros();
         long millis = Math.floorDiv(micros, MICROS);
-        long created = next.createdMillis();
+        // A date far below the moment is that of a clock that was behind.
+        long created =
+                millis - next.createdMillis() > SKEW_MILLIS_MAX ? millis : next.createdMillis();
         ArchivedMoments.Reach reach = status.moments().reachOf(next.table().id());
         boolean isWhole =
                 reach.demand() == ArchiveRecord.Mark.LAST && reach.highestMicros() <= micros;

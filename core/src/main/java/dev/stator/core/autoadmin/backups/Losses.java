@@ -61,8 +61,14 @@ final class Losses {
 
     /** Returns the backup in the state that the last check gives it. Its record follows. */
     Backup judged(Backup backup) {
-        if (backup.isGone() || (backup.isLost() && backup.moment().isEmpty())) {
+        if (backup.isGone()) {
             return backup;
+        }
+        if (backup.isLost() && backup.moment().isEmpty()) {
+            // The table was deleted before the present epoch had it.
+            return archive.lastEarlierMoment(backup.table().id())
+                    .map(last -> shortAt(backup, last))
+                    .orElse(backup);
         }
         if (!archive.isAvailable()) {
             return lost(backup, NO_ARCHIVE);
@@ -77,6 +83,14 @@ final class Losses {
             case Verdict.Lost(String cause) -> lost(backup, cause);
             case Verdict.Unchecked _ -> backup;
         };
+    }
+
+    private static Backup shortAt(Backup backup, TableMoment moment) {
+        return backup.in(new Backup.Available(moment))
+                .createdAt(
+                        Math.max(
+                                backup.createdMillis(),
+                                TimeUnit.MICROSECONDS.toMillis(moment.atMicros()) + 1));
     }
 
     private static Backup lost(Backup backup, String cause) {

@@ -27,18 +27,20 @@ public record EarlierEpoch(
      * @param manifest a folder without a manifest of this number or a higher one is an old copy
      * @param untilMillis up to this moment the epoch is known to be this cluster's history. Beyond
      *     it, a copy of the cluster may have written it
+     * @param retentionMillis the time by which things expired
      */
-    public record Seen(String place, long manifest, long untilMillis) {
-        public static final Seen NEVER = new Seen("", 0, 0);
+    public record Seen(String place, long manifest, long untilMillis, long retentionMillis) {
+        public static final Seen NEVER = new Seen("", 0, 0, 0);
 
         void write(BinaryWriter out) {
             out.writeString(place);
             out.writeVarint(manifest);
             out.writeFixed64(untilMillis);
+            out.writeFixed64(retentionMillis);
         }
 
         static Seen read(BinaryReader in) {
-            return new Seen(in.readString(), in.readVarint(), in.readFixed64());
+            return new Seen(in.readString(), in.readVarint(), in.readFixed64(), in.readFixed64());
         }
     }
 

@@ -47,7 +47,15 @@ final class DeletedTableSearch {
         }
         // An earlier record will do, because the table's own window shows whether it lasted.
         long atMillis = Math.min(request.atMillis(), RestorableTimes.latestOf(system));
-        archive.locate(TableId.NONE, RestorableTimes.microsOf(atMillis))
+        long atMicros = RestorableTimes.microsOf(atMillis);
+        if (system.gaps().stream().anyMatch(gap -> gap.contains(atMicros))) {
+            then.accept(
+                    new AdminResponse.Failed(
+                            RecoveryErrors.unlistedAt(
+                                    atMillis, archive.causeOfLoss(TableId.NONE, atMicros))));
+            return;
+        }
+        archive.locate(TableId.NONE, atMicros)
                 .ifPresentOrElse(
                         this::ask,
                         () -> then.accept(new AdminResponse.Failed(RecoveryErrors.notOpen())));

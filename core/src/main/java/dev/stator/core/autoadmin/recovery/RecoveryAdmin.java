@@ -208,9 +208,44 @@ public final class RecoveryAdmin {
             reply.accept(new AdminResponse.Failed(RecoveryErrors.notOpen()));
         } else if (wasAnother) {
             new DeletedTableSearch(context, request, restore).start(archive);
+        } else if (present instanceof AdminResponse.Table now
+                && mayBeYounger(now.table(), request.atMillis())) {
+            new DeletedTableSearch(
+                            context,
+                            request,
+                            past ->
+                                    restore.accept(
+                                            past
+                                                                    instanceof
+                                                                    AdminResponse.Failed(
+                                                                            ApiError.TableNotFound
+                                                                                    _)
+                                                            || (past
+                                                                            instanceof
+                                                                            AdminResponse.Table then
+                                                                    && then.table()
+                                                                            .id()
+                                                                            .equals(
+                                                                                    now.table()
+                                                                                            .id()))
+                                                    ? present
+                                                    : past))
+                    .start(archive);
         } else {
             restore.accept(present);
         }
+    }
+
+    /** Returns whether a wrong clock may have dated the table, and the archive knows better. */
+    private boolean mayBeYounger(TableDescriptor table, long atMillis) {
+        long micros = RestorableTimes.microsOf(atMillis);
+        return archive.restorable(TableId.NONE)
+                .filter(list ->
+                        list.contains(micros)
+                                && (table.identity().createdAtMillis() > atMillis
+                                        || archive.clockGaps(TableId.NONE)
+                                                .anyMatch(gap -> gap.fromMicros() > micros)))
+                .isPresent();
     }
 
     private void restore(

@@ -43,6 +43,13 @@ final class RecoveryErrors {
                         + Instant.ofEpochMilli(atMillis));
     }
 
+    static ApiError unlistedAt(long atMillis, String cause) {
+        return new ApiError.InvalidRestoreTime(
+                "The archive does not have the list of tables at "
+                        + Instant.ofEpochMilli(atMillis)
+                        + cause);
+    }
+
     static ApiError unreadable(String reason) {
         return new ApiError.ServiceUnavailable("The archive cannot be read: " + reason);
     }

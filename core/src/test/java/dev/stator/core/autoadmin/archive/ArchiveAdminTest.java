@@ -173,7 +173,8 @@ class ArchiveAdminTest {
                                 first.epoch(),
                                 claim().token(),
                                 List.of(first.token(), claim().token()),
-                                true));
+                                true,
+                                0));
         assertThat(assignment().vouched()).contains(new ArchiveAssignment.Vouched(NODE_C, upTo(5)));
     }
 

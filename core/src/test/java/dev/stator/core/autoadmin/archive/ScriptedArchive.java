@@ -1,5 +1,8 @@
 package dev.stator.core.autoadmin.archive;
 
+import dev.stator.core.wire.ArchivedMoments;
+import java.util.Set;
+import java.util.Map;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
@@ -33,7 +36,7 @@ final class ScriptedArchive implements ArchivePort {
         long manifest = 7;
         long publishedMillis = 1;
         String place = "scripted";
-        long checkServed;
+        long checkServed; long retentionMillis;
     }
 
     private final Store store;
@@ -105,6 +108,6 @@ final class ScriptedArchive implements ArchivePort {
                 store.windows,
                 store.findings,
                 store.wantedBases,
-                new ArchiveStatus.Check(0, store.checkServed));
+                new ArchiveStatus.Check(0, store.checkServed), new ArchivedMoments(Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), store.retentionMillis * 1000, Map.of()));
     }
 }

@@ -550,4 +550,16 @@ class BackupAdminTest {
         world.run(5_000);
         assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
     }
+
+@Test
+void aClockThatIsBehindDoesNotDateASystemBackup() {
+long rightMillis = world.wallMillis();
+world.wallAheadMillis = -TimeUnit.DAYS.toMillis(365);
+deleteWithRecovery();
+windows = List.of(new Window(source, 0, rightMillis * MICROS + 999, List.of()));
+reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, 0));
+world.run(300);
+
+assertThat(systemBackups().getFirst().createdMillis()).isEqualTo(rightMillis);
+}
 }

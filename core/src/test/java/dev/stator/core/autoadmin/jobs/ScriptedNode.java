@@ -30,7 +30,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
     public String error = "";
     public List<GroupId> wantedBases = List.of();
-    public long demand;
+    public long demand; Optional<JobWorker.Found> found = Optional.empty();
     List<JobWorker.Report> reports = List.of();
 
     /**
@@ -112,6 +112,6 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
 
     @Override
     public Supplier<Optional<JobWorker.Found>> find(TableMoment moment, PlacementKey key) {
-        return Optional::empty;
+        return () -> found;
     }
 }

@@ -100,7 +100,9 @@ public final class SystemStore {
         return SystemItems.allTables().contains(key);
     }
 
-    public Optional<TableRecord> table(String account, String name) {
+    public Optional<Item> item(PlacementKey key) { return Optional.ofNullable(items.get(key)); }
+
+public Optional<TableRecord> table(String account, String name) {
         return tables().stream()
                 .filter(record ->
                         record.table().accountId().equals(account)

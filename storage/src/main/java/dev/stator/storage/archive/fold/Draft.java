@@ -126,6 +126,13 @@ final class Draft {
         }
     }
 
+    /** Gives a new epoch the time of retention of the one before. Zero stands for none. */
+    void inheritRetention(long micros) {
+        if (retention.micros() == 0) {
+            retention.tick(micros, 0);
+        }
+    }
+
     /** Returns the feature level that is known to be in force. */
     int level() {
         return level;

@@ -48,6 +48,7 @@ final class TestArchive {
     private long jumpedMicros;
     boolean isConfirmed = true;
     long checkDemand;
+    long inheritedMillis;
     int level = FeatureLevel.HIGHEST;
     List<TableId> acceptedLosses = List.of();
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
@@ -111,7 +112,7 @@ final class TestArchive {
             vouched.add(new Vouched(node(node), uploads.get(node)));
         }
         return new ArchiveAssignment(
-                new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed),
+                new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed, inheritedMillis),
                 vouched,
                 List.copyOf(tables.values()),
                 pins,
