@@ -178,15 +178,17 @@ public final class ArchiveAdmin {
                                 && micros <= loss.toMicros())
                 .map(loss -> ": " + loss.cause())
                 .findFirst()
-                .orElse(clockGaps(table).anyMatch(gap -> gap.contains(micros)) ? ": " + ArchivedMoments.WRONG_CLOCK : "");
+                .orElse(
+                        clockGaps(table).anyMatch(gap -> gap.contains(micros))
+                                ? ": " + ArchivedMoments.WRONG_CLOCK
+                                : "");
     }
 
     /** Returns the moments that the present epoch refuses because of wrong clocks. */
-public Stream<ArchiveStatus.Gap> clockGaps(TableId table) {
+    public Stream<ArchiveStatus.Gap> clockGaps(TableId table) {
         return status().stream()
                 .flatMap(status ->
-                        status.moments().clockGaps().getOrDefault(table, List.of()).stream())
-                ;
+                        status.moments().clockGaps().getOrDefault(table, List.of()).stream());
     }
 
     /**

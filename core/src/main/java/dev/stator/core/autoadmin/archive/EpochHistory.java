@@ -6,6 +6,7 @@ import dev.stator.core.autoadmin.context.EpochCheck.Found;
 import dev.stator.core.autoadmin.context.EpochCheck.Missing;
 import dev.stator.core.autoadmin.records.EarlierEpoch;
 import dev.stator.core.autoadmin.records.EpochRecord;
+import dev.stator.core.format.Dating;
 import dev.stator.core.jobs.TableMoment;
 import dev.stator.core.wire.ArchiveAssignment.Pin;
 import dev.stator.core.wire.ArchiveStatus.Gap;
@@ -54,12 +55,11 @@ public record EpochHistory(
     }
 
     private EpochCheck.Order order(EpochCheck.Id id, List<TableMoment> backups) {
-        EarlierEpoch.Seen seen =
+        Optional<EarlierEpoch> earlier =
                 record.earlier().stream()
                         .filter(each -> id.equals(new EpochCheck.Id("", each.epoch())))
-                        .map(EarlierEpoch::seen)
-                        .findFirst()
-                        .orElse(EarlierEpoch.Seen.NEVER);
+                        .findFirst();
+        EarlierEpoch.Seen seen = earlier.map(EarlierEpoch::seen).orElse(EarlierEpoch.Seen.NEVER);
         Set<String> candidates = new LinkedHashSet<>(places);
         int ownAt = places.getFirst().indexOf(OldEpoch.AT);
         if (ownAt > 0 && places.getFirst().startsWith("s3:") && seen.place().startsWith("s3:")) {
@@ -76,7 +76,11 @@ public record EpochHistory(
                 id,
                 List.copyOf(candidates),
                 seen.manifest(),
-                backups.stream().map(EpochHistory::pinOf).toList());
+                backups.stream().map(EpochHistory::pinOf).toList(),
+                earlier.map(EarlierEpoch::untilMicros)
+                        .filter(left ->
+                                TimeUnit.MILLISECONDS.toMicros(seen.untilMillis()) - left
+                                        > Dating.SHORT_JUMP_MICROS));
     }
 
     private List<String> formerPlaces() {

@@ -123,6 +123,7 @@ public final class BackupRecords {
         Invariants.check(
                 before.isCreating()
                         || backup.state() instanceof Backup.GivenUp
+                        || (before.isLost() && before.moment().isEmpty())
                         || before.moment().equals(backup.moment()),
                 "a finished backup loses its moment without an operator",
                 before.state(),

@@ -6,7 +6,6 @@ import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.context.OldArchivePort;
@@ -27,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +68,9 @@ class OtherEpochsTest implements OldArchivePort {
         }
         world.lead(leader);
         world.run(1_500);
-        world.ask(new AdminRequest.CreateTable(wanted("music"))); world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, "music", 1)); world.run(5_000);
+        world.ask(new AdminRequest.CreateTable(wanted("music")));
+        world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, "music", 1));
+        world.run(5_000);
         table = world.store.table(ACCOUNT, "music").orElseThrow().id();
         recordedMillis = publish();
         endMillis = listing().nowMillis();
@@ -241,37 +243,52 @@ class OtherEpochsTest implements OldArchivePort {
         assertThat(losses().losses()).isEmpty();
     }
 
-@Test
-void anOldCopyInTheSamePlaceIsLeftAsItIs() {
-long first = begin();
-assertThat(moveTo("scripted", 6)).isNotEqualTo(first);
-}
+    @Test
+    void theCheckIsToldOfAClockThatWasAheadUntilTheEpochWasLeft() {
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(1);
+        begin();
+        world.wallAheadMillis = 0;
+        moveTo("other", 0);
+        moveTo("third", 0);
+        assertThat(ordered)
+                .extracting(order -> order.correctedMicros().isPresent())
+                .containsExactly(true, false);
+    }
 
-@Test
-void aNewEpochIsToldTheTimeOfRetention() {
-store.retentionMillis = SmallWorld.WALL_MILLIS;
-begin();
-moveTo("other", 0);
-var port = (ScriptedArchive) world.host(leader).archive.orElseThrow();
-assertThat(port.assignments.getLast().claim().retentionMillis()).isEqualTo(SmallWorld.WALL_MILLIS);
-}
+    @Test
+    void anOldCopyInTheSamePlaceIsLeftAsItIs() {
+        long first = begin();
+        assertThat(moveTo("scripted", 6)).isNotEqualTo(first);
+    }
 
-@Test
-void aTableThatWasDeletedJustBeforeAWrongStartKeepsAShortBackup() {
-store.archivesAll = false;
-long first = begin();
-world.ask(new AdminRequest.DeleteTable(ACCOUNT, "music"));
-world.run(3_000);
-moveTo("other", 0);
-store.windows = List.of();
-world.run(125_000);
-assertThat(losses().toString()).contains("no moment of the deleted table");
-find(first, true, new Uploaded(RUN, 5));
-assertThat(losses().shortBackups()).isOne();
-assertThat(ordered.getFirst().pins()).singleElement().matches(pin -> pin.micros() == endMillis * 1000 - 1);
+    @Test
+    void aNewEpochIsToldTheTimeOfRetention() {
+        store.retentionMillis = SmallWorld.WALL_MILLIS;
+        begin();
+        moveTo("other", 0);
+        var port = (ScriptedArchive) world.host(leader).archive.orElseThrow();
+        assertThat(port.assignments.getLast().claim().retentionMillis())
+                .isEqualTo(SmallWorld.WALL_MILLIS);
+    }
 
-world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
-world.run(11_000);
-assertThat(losses().shortBackups()).as("after a jump, while no table is archived").isOne();
-}
+    @Test
+    void aTableThatWasDeletedJustBeforeAWrongStartKeepsAShortBackup() {
+        store.archivesAll = false;
+        long first = begin();
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, "music"));
+        world.run(3_000);
+        moveTo("other", 0);
+        store.windows = List.of();
+        world.run(125_000);
+        assertThat(losses().toString()).contains("no moment of the deleted table");
+        find(first, true, new Uploaded(RUN, 5));
+        assertThat(losses().shortBackups()).isOne();
+        assertThat(ordered.getFirst().pins())
+                .singleElement()
+                .matches(pin -> pin.micros() == endMillis * 1000 - 1);
+
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
+        world.run(11_000);
+        assertThat(losses().shortBackups()).as("after a jump, while no table is archived").isOne();
+    }
 }

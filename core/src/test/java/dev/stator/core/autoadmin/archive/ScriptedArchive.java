@@ -1,8 +1,5 @@
 package dev.stator.core.autoadmin.archive;
 
-import dev.stator.core.wire.ArchivedMoments;
-import java.util.Set;
-import java.util.Map;
 import dev.stator.core.autoadmin.context.ArchivePort;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveOrders;
@@ -10,11 +7,14 @@ import dev.stator.core.wire.ArchiveReport;
 import dev.stator.core.wire.ArchiveReport.Uploaded;
 import dev.stator.core.wire.ArchiveStatus;
 import dev.stator.core.wire.ArchiveStatus.Folded;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The spool and the archivist of one node, which say what a test has set. */
@@ -36,7 +36,8 @@ final class ScriptedArchive implements ArchivePort {
         long manifest = 7;
         long publishedMillis = 1;
         String place = "scripted";
-        long checkServed; long retentionMillis;
+        long checkServed;
+        long retentionMillis;
     }
 
     private final Store store;
@@ -108,6 +109,15 @@ final class ScriptedArchive implements ArchivePort {
                 store.windows,
                 store.findings,
                 store.wantedBases,
-                new ArchiveStatus.Check(0, store.checkServed), new ArchivedMoments(Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), store.retentionMillis * 1000, Map.of()));
+                new ArchiveStatus.Check(0, store.checkServed),
+                new ArchivedMoments(
+                        Set.of(),
+                        Map.of(),
+                        Set.of(),
+                        false,
+                        List.of(),
+                        Map.of(),
+                        store.retentionMillis * 1000,
+                        Map.of()));
     }
 }

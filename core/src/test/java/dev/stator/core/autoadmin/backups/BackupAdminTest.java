@@ -551,15 +551,15 @@ class BackupAdminTest {
         assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
     }
 
-@Test
-void aClockThatIsBehindDoesNotDateASystemBackup() {
-long rightMillis = world.wallMillis();
-world.wallAheadMillis = -TimeUnit.DAYS.toMillis(365);
-deleteWithRecovery();
-windows = List.of(new Window(source, 0, rightMillis * MICROS + 999, List.of()));
-reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, 0));
-world.run(300);
+    @Test
+    void aClockThatIsBehindDoesNotDateASystemBackup() {
+        long rightMillis = world.wallMillis();
+        world.wallAheadMillis = -TimeUnit.DAYS.toMillis(365);
+        deleteWithRecovery();
+        windows = List.of(new Window(source, 0, rightMillis * MICROS + 999, List.of()));
+        reaches.put(source, new Reach(ArchiveRecord.Mark.LAST, 0));
+        world.run(300);
 
-assertThat(systemBackups().getFirst().createdMillis()).isEqualTo(rightMillis);
-}
+        assertThat(systemBackups().getFirst().createdMillis()).isEqualTo(rightMillis);
+    }
 }

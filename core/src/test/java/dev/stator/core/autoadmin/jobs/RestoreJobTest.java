@@ -6,16 +6,12 @@ import static dev.stator.core.metadata.SampleTables.NODE_B;
 import static dev.stator.core.metadata.SampleTables.wanted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.core.wire.ArchivedMoments;
-import java.util.Set;
-import dev.stator.core.autoadmin.records.SystemItems;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import dev.stator.core.autoadmin.SmallWorld;
 import dev.stator.core.autoadmin.context.EpochCheck;
 import dev.stator.core.autoadmin.context.JobQuota;
 import dev.stator.core.autoadmin.context.OldArchivePort;
 import dev.stator.core.autoadmin.records.JobList;
+import dev.stator.core.autoadmin.records.SystemItems;
 import dev.stator.core.autoadmin.records.TableRecord;
 import dev.stator.core.autoadmin.tables.IndexWorkTest;
 import dev.stator.core.jobs.JobOrder;
@@ -28,6 +24,7 @@ import dev.stator.core.wire.AdminMessage.TableChange;
 import dev.stator.core.wire.ArchiveAssignment;
 import dev.stator.core.wire.ArchiveStatus.Gap;
 import dev.stator.core.wire.ArchiveStatus.Window;
+import dev.stator.core.wire.ArchivedMoments;
 import dev.stator.core.wire.ClusterRestore;
 import dev.stator.core.wire.Job;
 import dev.stator.model.AttributeValue;
@@ -42,10 +39,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how auto-admin admits restores and drives their jobs, with a scripted archive and worker.
@@ -539,39 +539,65 @@ class RestoreJobTest {
                 .allMatch(job -> job.state() == Job.State.DONE);
     }
 
-@ParameterizedTest
-@ValueSource(longs = {3_600_000, -3_600_000})
-void anOperatorGetsTheTableOfTheMomentWhateverDateItsSuccessorHas(long offMillis) {
-TableId first = record(SOURCE).id();
-node(NODE_A).found = Optional.of(new JobWorker.Found(world.store.item(SystemItems.tableKey(SystemItems.sortKey(ACCOUNT, SOURCE))), ""));
-world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
-world.run(5_000);
-long jumpMillis = world.wallMillis();
-world.wallAheadMillis = offMillis;
-world.ask(new AdminRequest.CreateTable(wanted(SOURCE)));
-world.wallAheadMillis = 0;
-world.run(5_000);
-List<Gap> gaps = List.of(new Gap(jumpMillis * MICROS, (jumpMillis + 1_000) * MICROS));
-windows = List.of(windows.getFirst(), new Window(TableId.NONE, 0, world.wallMillis() * MICROS, gaps));
-node(NODE_A).moments = () -> new ArchivedMoments(Set.of(), Map.of(), Set.of(), false, List.of(), Map.of(), 0, Map.of(TableId.NONE, gaps));
+    @ParameterizedTest
+    @ValueSource(longs = {3_600_000, -3_600_000})
+    void anOperatorGetsTheTableOfTheMomentWhateverDateItsSuccessorHas(long offMillis) {
+        TableId first = record(SOURCE).id();
+        node(NODE_A).found =
+                Optional.of(
+                        new JobWorker.Found(
+                                world.store.item(
+                                        SystemItems.tableKey(SystemItems.sortKey(ACCOUNT, SOURCE))),
+                                ""));
+        world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
+        world.run(5_000);
+        long jumpMillis = world.wallMillis();
+        world.wallAheadMillis = offMillis;
+        world.ask(new AdminRequest.CreateTable(wanted(SOURCE)));
+        world.wallAheadMillis = 0;
+        world.run(5_000);
+        List<Gap> gaps = List.of(new Gap(jumpMillis * MICROS, (jumpMillis + 1_000) * MICROS));
+        windows =
+                List.of(
+                        windows.getFirst(),
+                        new Window(TableId.NONE, 0, world.wallMillis() * MICROS, gaps));
+        node(NODE_A).moments =
+                () ->
+                        new ArchivedMoments(
+                                Set.of(),
+                                Map.of(),
+                                Set.of(),
+                                false,
+                                List.of(),
+                                Map.of(),
+                                0,
+                                Map.of(TableId.NONE, gaps));
 
-world.ask(new AdminRequest.RestoreArchivedTable(ACCOUNT, SOURCE, TARGET, enabledMillis));
+        world.ask(new AdminRequest.RestoreArchivedTable(ACCOUNT, SOURCE, TARGET, enabledMillis));
 
-assertThat(Objects.requireNonNull(record(TARGET).table().settings().restore()).source()).isEqualTo(first);
-assertThat(refused(new AdminRequest.RestoreArchivedTable(ACCOUNT, "deleted", "again", jumpMillis))).isInstanceOf(ApiError.InvalidRestoreTime.class).asString().contains("a wall clock was wrong");
-}
+        assertThat(Objects.requireNonNull(record(TARGET).table().settings().restore()).source())
+                .isEqualTo(first);
+        assertThat(
+                        refused(
+                                new AdminRequest.RestoreArchivedTable(
+                                        ACCOUNT, "deleted", "again", jumpMillis)))
+                .isInstanceOf(ApiError.InvalidRestoreTime.class)
+                .asString()
+                .contains("a wall clock was wrong");
+    }
 
-@Test
-void aTableThatWasRestoredDuringAJumpShowsItsWindow() {
-world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
-begin();
-node(NODE_A).report(JobWorker.State.DONE, ALL, "");
-assertOpens();
-world.wallAheadMillis = 0;
-windows = List.of(new Window(record(TARGET).id(), 0, world.wallMillis() * MICROS, List.of()));
+    @Test
+    void aTableThatWasRestoredDuringAJumpShowsItsWindow() {
+        world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
+        begin();
+        node(NODE_A).report(JobWorker.State.DONE, ALL, "");
+        assertOpens();
+        world.wallAheadMillis = 0;
+        windows =
+                List.of(new Window(record(TARGET).id(), 0, world.wallMillis() * MICROS, List.of()));
 
-var told = (AdminResponse.Archive) world.ask(new AdminRequest.DescribeArchive(false));
+        var told = (AdminResponse.Archive) world.ask(new AdminRequest.DescribeArchive(false));
 
-assertThat(told.archive().tables().getLast().window()).isPresent();
-}
+        assertThat(told.archive().tables().getLast().window()).isPresent();
+    }
 }

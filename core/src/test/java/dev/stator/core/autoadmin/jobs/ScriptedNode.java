@@ -30,7 +30,8 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public Supplier<ArchivedMoments> moments = () -> ArchivedMoments.NONE;
     public String error = "";
     public List<GroupId> wantedBases = List.of();
-    public long demand; Optional<JobWorker.Found> found = Optional.empty();
+    public long demand;
+    Optional<JobWorker.Found> found = Optional.empty();
     List<JobWorker.Report> reports = List.of();
 
     /**

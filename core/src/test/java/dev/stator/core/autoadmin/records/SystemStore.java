@@ -100,9 +100,11 @@ public final class SystemStore {
         return SystemItems.allTables().contains(key);
     }
 
-    public Optional<Item> item(PlacementKey key) { return Optional.ofNullable(items.get(key)); }
+    public Optional<Item> item(PlacementKey key) {
+        return Optional.ofNullable(items.get(key));
+    }
 
-public Optional<TableRecord> table(String account, String name) {
+    public Optional<TableRecord> table(String account, String name) {
         return tables().stream()
                 .filter(record ->
                         record.table().accountId().equals(account)

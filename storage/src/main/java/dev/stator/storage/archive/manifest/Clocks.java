@@ -73,6 +73,32 @@ public record Clocks(List<Group> groups, List<Correction> corrections, List<Long
                 .toList();
     }
 
+    /**
+     * Returns since when the times may be ahead, if a right clock showed this one after them all.
+     */
+    public long aheadSince(long rightMicros) {
+        long since = Long.MAX_VALUE;
+        for (Group group : groups) {
+            long ahead = group.latestMicros() - rightMicros;
+            if (ahead > Dating.SHORT_JUMP_MICROS) {
+                since =
+                        Math.min(
+                                since,
+                                group.silences().stream()
+                                        .filter(gap ->
+                                                gap.fromMicros() <= rightMicros
+                                                        && gap.toMicros()
+                                                                > Math.min(
+                                                                        rightMicros,
+                                                                        gap.fromMicros() + ahead))
+                                        .mapToLong(Gap::fromMicros)
+                                        .max()
+                                        .orElse(0));
+            }
+        }
+        return since;
+    }
+
     public boolean refuses(long micros) {
         return groups.stream()
                         .flatMap(group -> group.refusals().stream())

@@ -312,16 +312,17 @@ class WrongClocksTest {
     }
 
     @Test
-void anEpochThatBeginsDuringAJumpKeepsTheTimeOfRetention() {
-long rightMicros = archive.nowMicros;
-archive.inheritedMillis = rightMicros / 1000;
-archive.epochNumber++;
-archive.succeed();
-archive.jump(YEAR);
-assertThat(archive.drain().moments().retentionMicros()).isEqualTo(rightMicros);
-}
+    void anEpochThatBeginsDuringAJumpKeepsTheTimeOfRetention() {
+        long rightMicros = archive.nowMicros;
+        archive.inheritedMillis = rightMicros / 1000;
+        archive.epochNumber++;
+        archive.succeed();
+        archive.jump(YEAR);
+        assertThat(archive.drain().moments().retentionMicros()).isEqualTo(rightMicros);
+    }
 
-@Test void retentionCatchesUpWithAClockThatStaysAhead() {
+    @Test
+    void retentionCatchesUpWithAClockThatStaysAhead() {
         RetentionClock clock = new RetentionClock(YEAR);
         clock.tick(50 * YEAR, 0);
         clock.tick(50 * YEAR + DAY, DAY);
